@@ -6,11 +6,20 @@ export const errorTable = {
   LINE_TOO_LONG: { text: 'The line is longer than 8192 bytes.', http: 413, retry: false },
   FRAME_TOO_LARGE: { text: 'The frame is larger than 65536 bytes.', http: 413, retry: false },
   TOO_LONG: { text: 'The field is too long.', http: 400, retry: false },
-  BAD_NAME: { text: 'Username must be alphanumeric and 2-20 characters!', http: 400, retry: false },
+  BAD_NAME: {
+    text: 'Username must be 2 to 32 letters, digits, dots, hyphens or underscores!',
+    http: 400,
+    retry: false,
+  },
   WEAK_PASSWORD: { text: 'The password is too weak.', http: 400, retry: false },
   NAME_CONFUSABLE: { text: 'This name looks like one that is taken.', http: 409, retry: false },
   BAD_EMAIL: { text: 'This is no e-mail address.', http: 400, retry: false },
   EMAIL_TAKEN: { text: 'This e-mail address belongs to another account.', http: 409, retry: false },
+  BAD_PICTURE: {
+    text: 'A picture is a PNG, JPEG or WebP file of at most 36 kB, in base64.',
+    http: 400,
+    retry: false,
+  },
   BAD_DISPLAY_NAME: {
     text: 'A display name is one line of 1 to 64 characters without control characters.',
     http: 400,

@@ -21,7 +21,7 @@ export const limits = {
   /** PHC form. An argon2id hash has about a hundred. */
   passwordHashChars: 512,
   nameMinChars: 2,
-  nameMaxChars: 20,
+  nameMaxChars: 32,
   displayNameChars: 64,
   emailChars: 254,
   searchPatternChars: 64,
@@ -29,11 +29,28 @@ export const limits = {
   findMessages: 100,
   findDefaultMessages: 20,
   groupNameMaxChars: 32,
-  groups: 10_000,
+  groups: 100_000,
+  topicChars: 390,
+  descriptionChars: 2_000,
+  /** Why somebody leaves, is removed, renames or deletes. */
+  reasonChars: 512,
+  moderatorsPerGroup: 100,
+  linksPerGroup: 50,
+  pinsPerConversation: 200,
+  /** Members of an unnamed conversation. */
+  unnamedMembers: 32,
+  threadReplies: 10_000,
+  statusChars: 100,
+  /** An account's picture in base64, which must fit a frame. */
+  pictureChars: 48_000,
+  /** Devices of one account with a cursor. Beyond it, the least recently used one is removed. */
+  devicesPerAccount: 32,
+  deviceNameChars: 64,
   /** Groups with a port of their own, which every node opens. */
   groupPorts: 64,
   groupMembers: 20_000,
   groupsPerAccount: 500,
+  unnamedPerAccount: 2_000,
   /** Largest group whose members are notified of joins, departures and typing. */
   noticeMembers: 1_000,
   /** Largest group for which clients get the cursors of all members. */

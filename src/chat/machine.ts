@@ -4,41 +4,18 @@
  */
 
 import type { Changes } from '../base/changes.ts';
-import { Accounts } from './accounts/accounts.ts';
-import { ActionLog } from './accounts/action-log.ts';
-import { Attempts } from './accounts/attempts.ts';
-import { Invitations } from './accounts/invitations.ts';
-import { Leases } from './accounts/leases.ts';
-import { Tokens } from './accounts/tokens.ts';
 import { fingerprintRow } from './codecs/fingerprint.ts';
 import { removeAccount } from './commands/accounts/delete-account.ts';
 import { EntryContext, reject, type Tables } from './commands/context.ts';
 import { type Asked, decodeProposal, type Proposal } from './commands/proposal-codec.ts';
 import { type Command, identityOf, run } from './commands/registry.ts';
 import { endToken } from './commands/tokens/revoke-token.ts';
-import { Amendments } from './conversations/amendments.ts';
-import { Conversations, directConversationId } from './conversations/conversations.ts';
-import { defaultFileBounds, type FileBounds, Files } from './conversations/files.ts';
-import { Hooks } from './conversations/hooks.ts';
-import { Retention } from './conversations/retention.ts';
-import { Senders } from './conversations/senders.ts';
+import { directConversationId } from './conversations/conversations.ts';
 import { RowLoader } from './row-loader.ts';
-import {
-  administratorRow,
-  disabledRow,
-  identityRow,
-  lastLoginRow,
-  lastSeenRow,
-  type PasswordReset,
-  resetRow,
-  type Tombstone,
-  tombstoneRow,
-} from './rows/account-rows.ts';
+import type { PasswordReset, Tombstone } from './rows/account-rows.ts';
 import { ChangeSet } from './rows/changes.ts';
-import { Table } from './rows/table.ts';
 import { admit, admitAsked, admitKey } from './sessions/exactly-once.ts';
-import { type KeyedAnswerBounds, KeyedAnswers } from './sessions/keyed-answers.ts';
-import { defaultSessionBounds, type SessionBounds, Sessions } from './sessions/sessions.ts';
+import { createTables, restoreTables, type TableBounds } from './tables.ts';
 import type { ActionRecord } from './vocabulary/administration-types.ts';
 import type { AmendedMessage, AmendmentHead } from './vocabulary/amendment-types.ts';
 import type { EntryMetadata } from './vocabulary/entry-metadata.ts';
@@ -62,7 +39,6 @@ import type {
   AttemptView,
   ChatView,
   ConversationView,
-  FilesView,
   GroupView,
   LastLogin,
   SessionView,
@@ -83,36 +59,24 @@ export interface ChatApplied {
 }
 
 export class ChatMachine implements ChatView {
+  readonly files: ChatView['files'];
+  readonly details: ChatView['details'];
+  readonly threads: ChatView['threads'];
+  readonly profiles: ChatView['profiles'];
+  readonly preferences: ChatView['preferences'];
   readonly #changes = new ChangeSet((stream) => this.#dropConversation(stream));
   readonly #tables: Tables;
   #clusterMs = 0;
   #format = 0;
 
   /** Only tests set `bounds`: they must be the same on all nodes of a cluster. */
-  constructor(bounds: Partial<SessionBounds & FileBounds & KeyedAnswerBounds> = {}) {
-    this.#tables = {
-      accounts: new Accounts(this.#changes),
-      conversations: new Conversations(this.#changes),
-      senders: new Senders(this.#changes),
-      sessions: new Sessions(this.#changes, { ...defaultSessionBounds, ...bounds }),
-      files: new Files(this.#changes, { ...defaultFileBounds, ...bounds }),
-      leases: new Leases(this.#changes),
-      lastLogins: new Table(this.#changes, lastLoginRow),
-      attempts: new Attempts(this.#changes),
-      invitations: new Invitations(this.#changes),
-      tombstones: new Table(this.#changes, tombstoneRow),
-      tokens: new Tokens(this.#changes),
-      administrators: new Table(this.#changes, administratorRow),
-      disabled: new Table(this.#changes, disabledRow),
-      resets: new Table(this.#changes, resetRow),
-      lastSeen: new Table(this.#changes, lastSeenRow),
-      identities: new Table(this.#changes, identityRow),
-      actions: new ActionLog(this.#changes),
-      keyedAnswers: new KeyedAnswers(this.#changes, bounds),
-      amendments: new Amendments(this.#changes),
-      hooks: new Hooks(this.#changes),
-      retention: new Retention(this.#changes),
-    };
+  constructor(bounds: TableBounds = {}) {
+    this.#tables = createTables(this.#changes, bounds);
+    this.files = this.#tables.files;
+    this.details = this.#tables.details;
+    this.threads = this.#tables.threads;
+    this.profiles = this.#tables.profiles;
+    this.preferences = this.#tables.preferences;
   }
 
   /** Answers any bytes. An exception is a bug and must stop the node. */
@@ -153,33 +117,7 @@ export class ChatMachine implements ChatView {
     this.#clusterMs = clusterMs;
     const loader = new RowLoader();
     for await (const [key, value] of stored) loader.add(key, value);
-    const rows = loader.finish();
-    const tables = this.#tables;
-    tables.accounts.restore(rows.accounts);
-    tables.conversations.restore(rows.conversations, rows.groups, rows.members);
-    tables.senders.restore(rows.counters, rows.receipts);
-    tables.sessions.restore(rows.sessions);
-    tables.files.restore(rows.fileReferences, rows.uploadLeases);
-    tables.leases.restore(rows.guestLeases);
-    tables.lastLogins.restore(rows.lastLogins);
-    tables.attempts.restore(rows.attempts);
-    tables.invitations.restore(rows.invitations);
-    tables.invitations.administrators.restore(rows.administratorInvitations);
-    tables.tombstones.restore(rows.tombstones);
-    tables.tokens.restore(rows.tokens);
-    tables.administrators.restore(rows.administrators);
-    tables.disabled.restore(rows.disabled);
-    tables.resets.restore(rows.resets);
-    tables.lastSeen.restore(rows.lastSeen);
-    tables.identities.restore(rows.identities);
-    tables.actions.restore(rows.actions);
-    tables.keyedAnswers.restore(rows.keyedAnswers);
-    tables.amendments.restore(rows.amendmentHeads, rows.amendedMessages);
-    tables.hooks.restore(rows.hooks);
-    tables.retention.restore(rows.retention);
-    for (const { conversation, firstSequence } of rows.retention) {
-      tables.conversations.byId(conversation)?.cutFront(firstSequence);
-    }
+    restoreTables(this.#tables, loader.finish());
   }
 
   get view(): ChatView {
@@ -193,10 +131,6 @@ export class ChatMachine implements ChatView {
     let digest = 0;
     for (const row of rows) digest = fingerprintRow(digest, row.key, row.encode());
     return digest.toString(16).padStart(16, '0');
-  }
-
-  get files(): FilesView {
-    return this.#tables.files;
   }
 
   accountByName(name: string): Account | undefined {
@@ -343,6 +277,10 @@ export class ChatMachine implements ChatView {
     return this.#tables.conversations.groups.byName(name);
   }
 
+  groupFor(account: AccountId | null, name: string): GroupView | undefined {
+    return this.#tables.conversations.groups.visibleTo(account, name);
+  }
+
   groups(): readonly GroupView[] {
     return this.#tables.conversations.groups.inOrder();
   }
@@ -424,6 +362,8 @@ export class ChatMachine implements ChatView {
     this.#tables.files.dropConversation(conversation);
     this.#tables.amendments.drop(conversation);
     this.#tables.retention.delete(conversation);
+    this.#tables.details.delete(conversation);
+    this.#tables.threads.dropBelow(conversation, Number.POSITIVE_INFINITY);
   }
 
   #clear(): void {

@@ -1,6 +1,8 @@
 /** Decodes stored rows. Rows of one kind may need those of another, so all are decoded before any is used. */
 import { CodedError } from '../base/errors.ts';
+import { devicesRow, profileRow } from './accounts/profiles.ts';
 import { lobbyId } from './conversations/conversation.ts';
+import { preferencesRow } from './conversations/preferences.ts';
 import {
   administratorInvitationRow,
   administratorRow,
@@ -17,7 +19,14 @@ import {
   tombstoneRow,
 } from './rows/account-rows.ts';
 import { actionRow } from './rows/action-rows.ts';
-import { amendedMessageRow, amendmentHeadRow, hookRow, retentionRow } from './rows/conversation-rows.ts';
+import {
+  amendedMessageRow,
+  amendmentHeadRow,
+  detailsRow,
+  hookRow,
+  retentionRow,
+  threadRow,
+} from './rows/conversation-rows.ts';
 import { fileReferenceRow, uploadLeaseRow } from './rows/file-rows.ts';
 import {
   decodeConversation,
@@ -64,10 +73,17 @@ const kinds = {
   resets: resetRow,
   lastSeen: lastSeenRow,
   identities: identityRow,
+  details: detailsRow,
+  threads: threadRow,
+  profiles: profileRow,
+  devices: devicesRow,
+  preferences: preferencesRow,
 };
 
 type Kind = keyof typeof kinds;
-type DecodedRows = { readonly [Name in Kind]: NonNullable<ReturnType<(typeof kinds)[Name]['decode']>>[] };
+export type DecodedRows = {
+  readonly [Name in Kind]: NonNullable<ReturnType<(typeof kinds)[Name]['decode']>>[];
+};
 
 const kindNames = Object.keys(kinds) as Kind[];
 const kindOfPrefix = new Map(kindNames.map((name) => [kinds[name].prefix, name]));

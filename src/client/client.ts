@@ -31,7 +31,14 @@ import { timings } from './timings.ts';
 import type { ClientEvent, ClientOptions, EventListener, Outcome, RequestTrace, Session } from './types.ts';
 import { WakeTimer } from './wake-timer.ts';
 
-const transientEvents: ReadonlySet<string> = new Set(['group', 'delivered', 'read', 'presence', 'typing']);
+const transientEvents: ReadonlySet<string> = new Set([
+  'group',
+  'changed',
+  'delivered',
+  'read',
+  'presence',
+  'typing',
+]);
 
 export class Client extends ClientRequests {
   readonly #clock: Clock;

@@ -81,7 +81,7 @@ export interface AmendmentsOptions {
 }
 
 /** `receipt` has no effect: the event `delivered` reports every direct message. */
-export type SendOptions = Pick<RequestOf<'send'>, 'replyTo' | 'receipt'>;
+export type SendOptions = Pick<RequestOf<'send'>, 'replyTo' | 'thread' | 'manner' | 'receipt'>;
 
 /**
  * Events besides messages. `amended` is delivered once, in order with the messages, also after a disconnection; the others only while
@@ -89,6 +89,6 @@ export type SendOptions = Pick<RequestOf<'send'>, 'replyTo' | 'receipt'>;
  */
 export type ClientEvent = Extract<
   NativeEvent,
-  { readonly ev: 'group' | 'delivered' | 'read' | 'amended' | 'presence' | 'typing' }
+  { readonly ev: 'group' | 'changed' | 'delivered' | 'read' | 'amended' | 'presence' | 'typing' }
 >;
 export type EventListener = (event: ClientEvent) => void;

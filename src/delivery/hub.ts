@@ -3,22 +3,21 @@
  * on the number of connections. Large groups are served in slices, between which the node does other work.
  */
 import { assert, unreachable } from '../base/assert.ts';
-import { limits } from '../base/limits.ts';
 import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
+import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { TokenId } from '../chat/vocabulary/token-types.ts';
 import type {
   AccountId,
   ChatEvent,
-  ConversationId,
   CursorAdvance,
   DeliveryReceipt,
-  Message,
   SessionId,
 } from '../chat/vocabulary/types.ts';
+import { Audience } from './audience.ts';
 import { MemberSelection } from './member-selection.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
-import { amendmentPushOf } from './present-form.ts';
+import { livePushOf, threadStateOf } from './present-form.ts';
 
 /** Receives the events of one account. Methods must not throw; each may end the subscription. */
 export interface Subscriber {
@@ -33,6 +32,7 @@ export interface Subscriber {
   /** A message of this account was delivered. The view keeps the receipt until it is confirmed. */
   receipt(receipt: DeliveryReceipt): void;
   group(event: GroupEvent): void;
+  changed(change: StateChange): void;
   accountDeleted(): void;
   /** Events up to the hub's index were skipped: read them from the store. */
   reset(): void;
@@ -55,7 +55,7 @@ export class Hub {
   readonly #bySession = new Map<SessionId, Set<() => void>>();
   readonly #byToken = new Map<TokenId, Set<() => void>>();
   readonly #byCredential = new Map<AccountId, Set<CredentialWatch>>();
-  readonly #selection: MemberSelection<Subscriber>;
+  readonly #audience: Audience<Subscriber>;
   #index: number;
   #subscribers = 0;
   /** Events that wait behind the one that is delivered in slices, in log order. */
@@ -68,7 +68,7 @@ export class Hub {
     this.#view = view;
     this.#index = index;
     this.#turn = turn;
-    this.#selection = new MemberSelection(this.#byAccount);
+    this.#audience = new Audience(view, new MemberSelection(this.#byAccount));
   }
 
   /** Number of events that wait behind a large one. */
@@ -160,6 +160,9 @@ export class Hub {
           for (const reader of readers) deliver(reader);
         });
         return;
+      case 'changed':
+        for (const reader of this.#audience.of(event)) reader.changed(event.change);
+        return;
       case 'cursor-advanced':
         this.#notifyAdvanced(event.advance);
         return;
@@ -190,7 +193,7 @@ export class Hub {
       case 'member-entered':
       case 'member-exited':
       case 'owner-changed':
-        for (const reader of this.#groupAudience(event)) reader.group(event);
+        for (const reader of this.#audience.ofGroupEvent(event)) reader.group(event);
         return;
       default:
         unreachable(event);
@@ -205,10 +208,11 @@ export class Hub {
     }
   }
 
-  #deliverMessage({ message, fromName, toName }: MessageEvent): void {
-    const deliver = deliverTo(pushOf({ message, fromName, toName }));
+  #deliverMessage(event: MessageEvent): void {
+    const { message } = event;
+    const deliver = deliverTo(pushOf(this.#view, event));
     if (message.to === null) {
-      for (const reader of this.#readersOf(message)) deliver(reader);
+      for (const reader of this.#audience.readersOf(message)) deliver(reader);
       return;
     }
     this.#notifyAccount(message.from, deliver);
@@ -217,64 +221,30 @@ export class Hub {
 
   /** To all members: each may have read the message, whenever they joined. */
   #deliverAmended(
-    { amendment }: AmendmentEvent,
+    event: AmendmentEvent,
     deliverAll: (readers: readonly Subscriber[], deliver: Action) => void,
   ): void {
-    const push = amendmentPushOf(this.#view, amendment);
-    if (push !== null) deliverAll(this.#membersOf(amendment.conversation, everyone), (r) => r.amended(push));
+    const push = livePushOf(this.#view, event);
+    if (push === null) return;
+    deliverAll(this.#audience.membersOf(event.amendment.conversation), (reader) => reader.amended(push));
   }
 
   #isLarge(event: ChatEvent): boolean {
-    return this.#subscribers > sliceReaders && this.#audienceOf(event).length > sliceReaders;
-  }
-
-  /** Subscribers of an event in a group or the lobby; empty for events of single accounts. */
-  #audienceOf(event: ChatEvent): readonly Subscriber[] {
-    if (event.kind === 'message') return event.message.to === null ? this.#readersOf(event.message) : [];
-    if (event.kind === 'amended') return this.#membersOf(event.amendment.conversation, everyone);
-    return 'group' in event ? this.#groupAudience(event) : [];
-  }
-
-  #groupAudience(event: GroupEvent): readonly Subscriber[] {
-    if (event.kind === 'group-deleted') return this.#selection.among(event.members);
-    const conversation = this.#view.conversation(event.group);
-    const group = conversation?.kind === 'group' ? conversation : undefined;
-    // Large groups get no notices of joining and leaving.
-    const isNews = !('account' in event) || (group?.memberCount ?? 0) <= limits.noticeMembers;
-    const members = group === undefined || !isNews ? [] : this.#selection.ofGroup(group, everyone);
-    if (!('account' in event) || (isNews && group?.includes(event.account) === true)) return members;
-    // Also notify the account that left.
-    return [...this.#selection.among([event.account]), ...members];
-  }
-
-  /** Excludes accounts that joined after the message: the view may be newer than the event. */
-  #readersOf({ conversation: id, sequence }: Message): readonly Subscriber[] {
-    const conversation = this.#view.conversation(id);
-    return this.#membersOf(id, (account) => (conversation?.joinedBehind(account) ?? 0) < sequence);
-  }
-
-  /** `admits` filters the members of a group. */
-  #membersOf(id: ConversationId, admits: (account: AccountId) => boolean): readonly Subscriber[] {
-    const conversation = this.#view.conversation(id);
-    if (conversation === undefined) return [];
-    switch (conversation.kind) {
-      case 'direct':
-        return this.#selection.among(conversation.members);
-      case 'lobby':
-        return this.#selection.all();
-      case 'group':
-        return this.#selection.ofGroup(conversation, admits);
-      default:
-        unreachable(conversation);
-    }
+    return this.#subscribers > sliceReaders && this.#audience.of(event).length > sliceReaders;
   }
 
   #notifyAdvanced(advance: CursorAdvance): void {
-    const conversation = this.#view.conversation(advance.conversation);
+    const { account, conversation: id, read: sequence } = advance;
+    if (sequence > 0) {
+      this.#notifyAccount(account, (own) =>
+        own.changed({ what: 'read', account, conversation: id, sequence }),
+      );
+    }
+    const conversation = this.#view.conversation(id);
     // Groups get no progress notices; clients ask for the progress.
     if (conversation?.kind !== 'direct') return;
     for (const member of conversation.members) {
-      if (member === advance.account) continue;
+      if (member === account) continue;
       this.#notifyAccount(member, (subscriber) => subscriber.advanced(advance));
     }
   }
@@ -316,8 +286,10 @@ export class Hub {
       if (run.length > 0) this.#deliverRun(run);
       else if (event.kind === 'amended')
         this.#deliverAmended(event, (readers, deliver) => this.#deliverSlice(readers, deliver, 0));
+      else if (event.kind === 'changed')
+        this.#deliverSlice(this.#audience.of(event), (reader) => reader.changed(event.change), 0);
       else if ('group' in event)
-        this.#deliverSlice(this.#groupAudience(event), (reader) => reader.group(event), 0);
+        this.#deliverSlice(this.#audience.ofGroupEvent(event), (reader) => reader.group(event), 0);
       else this.#deliver(event);
     }
     this.#waiting.splice(0, sentCount);
@@ -329,9 +301,9 @@ export class Hub {
     while (run.length < runMessages) {
       const event = this.#waiting[start + run.length];
       if (event?.kind !== 'message') break;
-      const { message, fromName, toName } = event;
+      const { message } = event;
       if (run[0] !== undefined && run[0].message.conversation !== message.conversation) break;
-      run.push(pushOf({ message, fromName, toName }));
+      run.push(pushOf(this.#view, event));
     }
     return run;
   }
@@ -344,7 +316,7 @@ export class Hub {
       const behind = conversation?.joinedBehind(reader.account) ?? 0;
       for (const push of run) if (push.message.sequence > behind) reader.message(push);
     };
-    this.#deliverSlice(this.#readersOf(last.message), deliver, 0);
+    this.#deliverSlice(this.#audience.readersOf(last.message), deliver, 0);
   }
 
   #deliverSlice(readers: readonly Subscriber[], deliver: Action, from: number): void {
@@ -372,16 +344,13 @@ interface CredentialWatch {
   readonly ended: () => void;
 }
 
-/** A new message has no amendments yet. */
-function pushOf({ message, fromName, toName }: Pick<Push, 'message' | 'fromName' | 'toName'>): Push {
-  return { kind: 'message', message, fromName, toName, state: {}, forms: {} };
+function pushOf(view: DeliveryView, { message, fromName, toName }: MessageEvent): Push {
+  return { kind: 'message', message, fromName, toName, state: threadStateOf(view, message), forms: {} };
 }
 
 function deliverTo(push: Push): Action {
   return (subscriber) => subscriber.message(push);
 }
-
-const everyone = (): boolean => true;
 
 function addTo<Key, Value>(index: Map<Key, Set<Value>>, key: Key, value: Value): () => void {
   const set = index.get(key) ?? new Set();

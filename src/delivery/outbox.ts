@@ -7,6 +7,7 @@
 import type { Clock, Timer } from '../base/clock.ts';
 import type { ErrorCode } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
+import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, CursorAdvance, DeliveryReceipt } from '../chat/vocabulary/types.ts';
 import type { StateStore } from '../store/state-store.ts';
@@ -33,6 +34,9 @@ export interface Hints {
   readonly advanced?: (advance: CursorAdvance) => void;
   readonly receipt?: (receipt: DeliveryReceipt) => void;
   readonly group?: (event: GroupEvent) => void;
+  readonly changed?: (change: StateChange) => void;
+  /** Events of `group` or `changed` may have been skipped. */
+  readonly missed?: () => void;
 }
 
 export interface OutboxOptions {
@@ -91,7 +95,9 @@ export class Outbox implements Subscriber {
   }
 
   amended(push: AmendmentPush): void {
-    if (this.#options.sink.amended !== undefined) this.#accept(push);
+    const { sink } = this.#options;
+    const isWanted = push.isSuperseded !== true || sink.wantsEveryReaction === true;
+    if (sink.amended !== undefined && isWanted) this.#accept(push);
   }
 
   #accept(push: Push | AmendmentPush): void {
@@ -118,6 +124,12 @@ export class Outbox implements Subscriber {
 
   group(event: GroupEvent): void {
     if (this.#acceptsHints) this.#options.hints?.group?.(event);
+    else if (!this.#closed) this.#options.hints?.missed?.();
+  }
+
+  changed(change: StateChange): void {
+    if (this.#acceptsHints) this.#options.hints?.changed?.(change);
+    else if (!this.#closed) this.#options.hints?.missed?.();
   }
 
   accountDeleted(): void {
@@ -127,6 +139,7 @@ export class Outbox implements Subscriber {
   reset(): void {
     if (this.#closed) return;
     this.#dropBacklog();
+    this.#options.hints?.missed?.();
     this.#pump();
   }
 

@@ -1,10 +1,14 @@
 /** What delivery needs from its neighbours. The engine's bus and the store implement these structurally. */
 import type { ErrorCode } from '../base/errors.ts';
+import type { AmendmentChange } from '../chat/vocabulary/amendment-types.ts';
 import type { CursorAdvance, Message } from '../chat/vocabulary/types.ts';
 import type { ChatView } from '../chat/vocabulary/view.ts';
 import type { AmendedEntry, MessageEntry } from '../protocol/requests.ts';
 
-export type MessageState = Pick<MessageEntry, 'editedMs' | 'deleted' | 'reactions' | 'revision'>;
+export type MessageState = Pick<
+  MessageEntry,
+  'editedMs' | 'deleted' | 'reactions' | 'revision' | 'pinned' | 'thread' | 'replies'
+>;
 
 /** A message for delivery, shared by all its readers. */
 export interface Push {
@@ -14,7 +18,7 @@ export interface Push {
   /** Display names: a group's with its `#`, a deleted account's as `deleted account`. */
   readonly fromName: string;
   readonly toName: string;
-  /** Amendments since the message was sent; empty for most. */
+  /** Its amendments, pin and thread; empty for most. */
   readonly state: MessageState;
   /** Encoded forms by dialect. The first sink that needs one stores it for the others. */
   readonly forms: Partial<Record<string, string>>;
@@ -24,6 +28,12 @@ export interface Push {
 export interface AmendmentPush {
   readonly kind: 'amendment';
   readonly entry: AmendedEntry;
+  /** The difference; `entry` has the result. */
+  readonly change: AmendmentChange;
+  /** The reason given for a deletion, in live pushes only. */
+  readonly comment?: string;
+  /** A live reaction that a later one has followed: `entry` has the result of both. */
+  readonly isSuperseded?: true;
   readonly forms: Partial<Record<string, string>>;
 }
 
@@ -37,6 +47,8 @@ export interface Sink {
   push(push: Push): number;
   /** The same for an amendment. Absent: this client gets none. */
   amended?(push: AmendmentPush): number;
+  /** For clients that show single reactions instead of their sum. */
+  readonly wantsEveryReaction?: boolean;
   /** Everything up to this log index has been pushed. */
   caughtUp(index: number): void;
   /** The outbox is closed. The sink closes its connection and logs the cause, if there is one. */
@@ -54,6 +66,9 @@ export type DeliveryView = Pick<
   | 'retentionOf'
   | 'session'
   | 'token'
+  | 'details'
+  | 'threads'
+  | 'profiles'
 >;
 
 /** Proposes a batch. Resolves true once it is applied, false if it was rejected or its outcome is unknown. Never rejects. */

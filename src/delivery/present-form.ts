@@ -5,7 +5,12 @@
 
 import { decodeAmendment } from '../chat/codecs/amendment-codec.ts';
 import { amendmentStream } from '../chat/conversations/amendments.ts';
-import type { AmendedMessage, Amendment, Reaction } from '../chat/vocabulary/amendment-types.ts';
+import type {
+  AmendedMessage,
+  Amendment,
+  AmendmentEvent,
+  Reaction,
+} from '../chat/vocabulary/amendment-types.ts';
 import type { AccountId, Message } from '../chat/vocabulary/types.ts';
 import type { ChatView } from '../chat/vocabulary/view.ts';
 import type { AmendedEntry, ReactionEntry } from '../protocol/requests.ts';
@@ -13,7 +18,7 @@ import { deletedAccountName, deletedMessageText } from '../protocol/requests.ts'
 import type { StateStore } from '../store/state-store.ts';
 import type { AmendmentPush, MessageState, Push } from './ports.ts';
 
-type PresentView = Pick<ChatView, 'accountById' | 'amended' | 'conversation'>;
+type PresentView = Pick<ChatView, 'accountById' | 'amended' | 'conversation' | 'details' | 'threads'>;
 
 export interface PresentPorts {
   readonly view: PresentView;
@@ -73,9 +78,32 @@ function isGone(view: PresentView, conversation: string, sequence: number): bool
 /** `message` must have its current text. */
 function formOf(view: PresentView, message: Message): PresentMessage {
   const amended = view.amended(message.conversation, message.sequence);
-  if (amended === undefined) return { message, state: {} };
+  const marks = marksOf(view, message);
+  if (amended === undefined) return { message, state: marks };
   const shown = amended.isDeleted ? { ...message, body: deletedBody } : message;
-  return { message: shown, state: stateOf(view, amended) };
+  return { message: shown, state: { ...stateOf(view, amended), ...marks } };
+}
+
+function marksOf(view: PresentView, message: Message): MessageState {
+  const { conversation, sequence } = message;
+  const isPinned = view.details.of(conversation).pins.some((pin) => pin.sequence === sequence);
+  const state = isPinned
+    ? { ...threadStateOf(view, message), pinned: true as const }
+    : threadStateOf(view, message);
+  const thread = view.threads.of(conversation, sequence);
+  if (thread === undefined) return state;
+  const { replies, lastMs, authors } = thread;
+  const users = authors.map((account) => nameOf(view, account));
+  return { ...state, replies: { count: replies.length, last: replies.at(-1) ?? sequence, lastMs, users } };
+}
+
+/** All the state that a new message can have. */
+export function threadStateOf(
+  view: Pick<ChatView, 'threads'>,
+  { conversation, sequence, replyTo }: Message,
+): MessageState {
+  const thread = replyTo === null ? undefined : view.threads.rootOf(conversation, sequence);
+  return thread === undefined ? {} : { thread };
 }
 
 const deletedBody = { kind: 'text', text: deletedMessageText } as const;
@@ -110,7 +138,17 @@ export function withoutDeleted(view: PresentView, push: Push): Push {
 /** Null when a later amendment supersedes this one. */
 export function amendmentPushOf(view: PresentView, amendment: Amendment): AmendmentPush | null {
   const entry = amendedEntryOf(view, amendment);
-  return entry === null ? null : { kind: 'amendment', entry, forms: {} };
+  return entry === null ? null : { kind: 'amendment', entry, change: amendment.change, forms: {} };
+}
+
+/** The same for an event, but a superseded reaction is marked instead of left out. */
+export function livePushOf(view: PresentView, { amendment, comment }: AmendmentEvent): AmendmentPush | null {
+  const push = amendmentPushOf(view, amendment);
+  if (push !== null) return comment === undefined ? push : { ...push, comment };
+  if (amendment.change.kind !== 'reaction') return null;
+  const revision = view.amended(amendment.conversation, amendment.sequence)?.reactionRevision ?? 0;
+  const newest = amendmentPushOf(view, { ...amendment, revision });
+  return newest && { ...newest, isSuperseded: true };
 }
 
 export function amendedEntryOf(view: PresentView, amendment: Amendment): AmendedEntry | null {

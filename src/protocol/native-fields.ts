@@ -84,7 +84,9 @@ function integerCheck({ minimum = 0, maximum = Number.MAX_SAFE_INTEGER }: Intege
   };
 }
 
-function textCheck({ pattern }: StringOptions): Check {
+function textCheck({ pattern, enum: values }: StringOptions): Check {
+  if (Array.isArray(values))
+    return { test: (value) => values.includes(value), is: `one of ${values.join(', ')}` };
   if (pattern === undefined) return { test: (value) => typeof value === 'string', is: 'a text' };
   const form = new RegExp(pattern);
   const [, length = ''] = /\{(?:0,)?(\d+)\}/.exec(pattern) ?? [];

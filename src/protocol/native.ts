@@ -4,8 +4,9 @@
  */
 
 import type { ErrorCode } from '../base/errors.ts';
+import type { GroupField, OwnChange } from '../chat/vocabulary/change-types.ts';
 import type { ChangeRequest, ReadRequest } from './operations.ts';
-import type { AmendedEntry, MessageEntry, Success, UserEntry } from './requests.ts';
+import type { AmendedEntry, MessageEntry, PersonEntry, Success, UserEntry } from './requests.ts';
 
 export const nativeVersion = 1;
 
@@ -97,6 +98,15 @@ export type GroupNotice = { readonly conversation: string; readonly group: strin
   | { readonly kind: 'owner'; readonly user: string }
 );
 
+/** A change beside messages and membership, for those who are online: told once, not kept. */
+export type ChangeNotice =
+  | { readonly what: 'person'; readonly person: PersonEntry }
+  | ({ readonly conversation: string; readonly by: string } & (
+      | { readonly what: 'group'; readonly group: string; readonly field: GroupField }
+      | { readonly what: 'pin'; readonly sequence: number; readonly pinned: boolean }
+    ))
+  | OwnChange;
+
 export type NativeEvent =
   /** To every live session of everyone in the conversation, the sender's own included. */
   | ({ readonly ev: 'message' } & MessageEntry)
@@ -115,6 +125,7 @@ export type NativeEvent =
       readonly by: string;
     }
   | ({ readonly ev: 'group' } & GroupNotice)
+  | ({ readonly ev: 'changed' } & ChangeNotice)
   /** To who watches. `complete`: all who are online, or the first part of them. */
   | { readonly ev: 'presence'; readonly users: readonly UserEntry[]; readonly complete?: boolean }
   /** To who watches; good for five seconds. */

@@ -3,18 +3,29 @@
  * import types only: what they need to know at run time is in `request-kinds.ts`.
  */
 import { accountChanges, accountReads } from './operations/accounts.ts';
+import { attentionChanges, attentionReads } from './operations/attention.ts';
 import { botChanges, botReads } from './operations/bots.ts';
+import { groupAccessChanges } from './operations/group-access.ts';
 import { groupChanges, groupReads } from './operations/groups.ts';
 import { messageChanges, messageReads } from './operations/messages.ts';
 import type { DataOf, Operation } from './operations/operation.ts';
-import { peopleReads } from './operations/people.ts';
+import { peopleChanges, peopleReads } from './operations/people.ts';
 import type { namePage } from './operations/schemas.ts';
 
-export const changeOperations = { ...accountChanges, ...botChanges, ...messageChanges, ...groupChanges };
+export const changeOperations = {
+  ...accountChanges,
+  ...botChanges,
+  ...messageChanges,
+  ...groupChanges,
+  ...groupAccessChanges,
+  ...attentionChanges,
+  ...peopleChanges,
+};
 type Changes = typeof changeOperations;
 export const readOperations = {
   ...accountReads,
   ...botReads,
+  ...attentionReads,
   ...groupReads,
   ...messageReads,
   ...peopleReads,
@@ -43,7 +54,7 @@ type SuccessesOf<Table extends Operations> = {
 export type ChangeRequest = RequestsOf<typeof changeOperations>;
 export type ReadRequest = RequestsOf<typeof readOperations>;
 export type ClientRequest = ChangeRequest | ReadRequest;
-export type GroupRequest = RequestsOf<typeof groupChanges>;
+export type GroupRequest = RequestsOf<typeof groupChanges & typeof groupAccessChanges>;
 /** Changes that one command carries out. */
 export type CommandRequest = RequestsWith<'command'>;
 /** Changes of a message that was sent. */

@@ -301,7 +301,7 @@ export function formatPipePush({
   from,
   to,
   ...message
-}: Pick<MessageEntry, 'from' | 'to' | 'text' | 'via'>): string {
+}: Pick<MessageEntry, 'from' | 'to' | 'text' | 'via' | 'manner'>): string {
   const sender = isGroupAddress(to) ? `${to} ${from}` : from;
-  return `[${sender}] ${escapeLine(lineTextOf(message))}`;
+  return `[${sender}] ${escapeLine(lineTextOf({ from, ...message }))}`;
 }

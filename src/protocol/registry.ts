@@ -208,5 +208,5 @@ function groupLine({ name, address, port: own }: GroupEntry, home: Address): str
 }
 
 function messageLine({ from, sentMs, ...message }: MessageEntry): string {
-  return `${formatTime(sentMs)} - ${from} - ${escapeLine(lineTextOf(message))}`;
+  return `${formatTime(sentMs)} - ${from} - ${escapeLine(lineTextOf({ from, ...message }))}`;
 }

@@ -16,6 +16,11 @@ const reads: Readonly<Record<ReadRequest['op'], true>> = {
   amendments: true,
   watch: true,
   typing: true,
+  people: true,
+  picture: true,
+  pins: true,
+  thread: true,
+  threads: true,
 };
 
 export function isRead(request: ClientRequest): request is ReadRequest {
@@ -40,6 +45,8 @@ const pipelined: ReadonlySet<ClientRequest['op']> = new Set([
   'remove-member',
   'transfer-group',
   'delete-group',
+  'mark-thread',
+  'set-preferences',
 ]);
 
 /** A change that is sent while others of its session are still unanswered. All others wait until nothing is. */

@@ -10,6 +10,8 @@ export type { Success } from './operations.ts';
 type Answer<Op extends Success['op']> = Omit<Extract<Success, { readonly op: Op }>, 'op'>;
 
 export type UserEntry = Answer<'users'>['users'][number];
+export type PersonEntry = Answer<'people'>['people'][number];
+export type ThreadEntry = Answer<'threads'>['threads'][number];
 export type OnlineEntry = Answer<'online'>['online'][number];
 /** An account as its owner sees it. */
 export type Profile = Answer<'profile'>;
@@ -47,8 +49,14 @@ export const deletedAccountName = 'deleted account';
 /** The shown text of a message that is gone. */
 export const deletedMessageText = '(deleted)';
 
-/** The text where a line has no other place for the webhook that it came in by. */
-export function lineTextOf({ text, via }: Pick<MessageEntry, 'text' | 'via'>): string {
+/** The text where a line has no other place for the webhook that it came in by, or for being an action. */
+export function lineTextOf({
+  from,
+  text,
+  via,
+  manner,
+}: Pick<MessageEntry, 'from' | 'text' | 'via' | 'manner'>): string {
+  if (manner === 'action') return `* ${from} ${text}`;
   return via === undefined ? text : `${via}: ${text}`;
 }
 

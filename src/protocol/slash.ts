@@ -325,7 +325,7 @@ export function formatSlashPush({
   to,
   file,
   ...message
-}: Pick<MessageEntry, 'from' | 'to' | 'text' | 'file' | 'via'>): string {
+}: Pick<MessageEntry, 'from' | 'to' | 'text' | 'file' | 'via' | 'manner'>): string {
   const group = groupNameIn(to);
   if (file !== undefined) {
     const name = escapeLine(file.name);
@@ -333,7 +333,7 @@ export function formatSlashPush({
       ? `You received file '${name}' from ${from}.`
       : `[Receive ${name} from Group ${group} ${from}]`;
   }
-  const shown = escapeLine(lineTextOf(message));
+  const shown = escapeLine(lineTextOf({ from, ...message }));
   if (group === null) return `Private message from ${from}: ${shown}`;
   return group === lobbyName
     ? `[Broadcast from ${from}]: ${shown}`

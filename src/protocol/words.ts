@@ -176,8 +176,8 @@ export function formatWordsPush({
   from,
   to,
   ...message
-}: Pick<MessageEntry, 'from' | 'to' | 'text' | 'via'>): string {
-  const shown = escapeLine(lineTextOf(message));
+}: Pick<MessageEntry, 'from' | 'to' | 'text' | 'via' | 'manner'>): string {
+  const shown = escapeLine(lineTextOf({ from, ...message }));
   return groupNameIn(to) === null ? `(Private massage)${from}:${shown}` : `${from}: ${shown}`;
 }
 

@@ -35,7 +35,10 @@ t.test('pipe: every answer of a conversation is exact on each node', async (t) =
     t.equal(await line.ask(`d|${bob}|hi`), 'Please log in to send a message!');
     t.equal(await line.ask(`1|${ann}|pw|with|bars`), `New account created! User ID: ${ann}. Please log in.`);
     t.equal(await line.ask(`1|${ann.toUpperCase()}|pw`), `Account ${ann.toUpperCase()} already exists!`);
-    t.equal(await line.ask('1|a|pw'), 'Username must be alphanumeric and 2-20 characters!');
+    t.equal(
+      await line.ask('1|a|pw'),
+      'Username must be 2 to 32 letters, digits, dots, hyphens or underscores!',
+    );
     t.equal(await line.ask(`1|${bob}|pw`), `New account created! User ID: ${bob}. Please log in.`);
     t.equal(await line.ask(`2|${ann}|wrong`), 'Incorrect username or password. Please try again.');
     t.equal(await line.ask('2|nobody|pw'), 'Incorrect username or password. Please try again.');

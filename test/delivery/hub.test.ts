@@ -19,6 +19,7 @@ function subscriber(account: number, heard: string[]): Subscriber {
     advanced: () => heard.push(`${account} advanced`),
     receipt: () => heard.push(`${account} receipt`),
     group: (event) => heard.push(`${account} ${event.kind}`),
+    changed: () => undefined,
     accountDeleted: () => heard.push(`${account} deleted`),
     reset: () => heard.push(`${account} reset`),
   };

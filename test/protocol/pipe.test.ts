@@ -158,7 +158,7 @@ t.test('pipe: each successful request gets the exact reply of its command', asyn
 t.test('pipe: each refused request gets the exact error text of its command', async (t) => {
   const transcript: readonly [string, ErrorCode, string][] = [
     ['1|ann|pw', 'NAME_TAKEN', 'Account ann already exists!'],
-    ['1|a|pw', 'BAD_NAME', 'Username must be alphanumeric and 2-20 characters!'],
+    ['1|a|pw', 'BAD_NAME', 'Username must be 2 to 32 letters, digits, dots, hyphens or underscores!'],
     ['1|ann|pw', 'ALREADY_LOGGED_IN', 'Please disconnect first!'],
     ['1|ann|', 'WEAK_PASSWORD', 'Error WEAK_PASSWORD: The password is too weak.'],
     ['2|ann|pw', 'BAD_CREDENTIALS', 'Incorrect username or password. Please try again.'],

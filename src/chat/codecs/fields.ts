@@ -162,3 +162,29 @@ export function readFlag(reader: ByteReader): boolean {
   if (value > 1) throw new MalformedBytes('neither yes nor no');
   return value === 1;
 }
+
+/** An absent value adds nothing to the fingerprint, so a command can gain such a field. `name` tells the fields apart there. */
+export function optional<Value>(name: string, field: Field<Value>): OptionalField<Value> {
+  return {
+    isOptional: true,
+    write(writer, value) {
+      writer.byte(value === undefined ? 0 : 1);
+      if (value !== undefined) field.write(writer, value);
+    },
+    read: (reader) => (readFlag(reader) ? field.read(reader) : undefined),
+    texts: (value) => (value === undefined ? [] : [name, ...field.texts(value)]),
+  };
+}
+
+/** Encoded as the position in `values`: append new ones. */
+export function oneOf<const Value extends string>(...values: readonly Value[]): Field<Value> {
+  return {
+    write: (writer, value) => writer.byte(values.indexOf(value)),
+    read(reader) {
+      const value = values[reader.byte()];
+      if (value === undefined) throw new MalformedBytes(`none of ${values.join(', ')}`);
+      return value;
+    },
+    texts: (value) => [value],
+  };
+}

@@ -10,7 +10,7 @@ import { type Field, integer, record, text } from './fields.ts';
 const version = 2;
 
 /** Numbers in records and in the log: never changed, never reused. */
-const bodyTag = { text: 1, file: 2, textVia: 3 } as const;
+const bodyTag = { text: 1, file: 2, textVia: 3, notice: 4, action: 5 } as const;
 
 // Scratch space: `begin` starts every encoding afresh.
 const writer = new ByteWriter();
@@ -58,7 +58,7 @@ function readMessage(reader: ByteReader, conversation: ConversationId, sequence:
 export function writeBody(to: ByteWriter, body: MessageBody): void {
   switch (body.kind) {
     case 'text':
-      to.byte(body.via === undefined ? bodyTag.text : bodyTag.textVia);
+      to.byte(body.via === undefined ? bodyTag[body.manner ?? 'text'] : bodyTag.textVia);
       if (body.via !== undefined) to.text(body.via);
       to.text(body.text);
       return;
@@ -76,6 +76,10 @@ export function readBody(reader: ByteReader): MessageBody {
   switch (kind) {
     case bodyTag.text:
       return { kind: 'text', text: reader.text() };
+    case bodyTag.notice:
+      return { kind: 'text', text: reader.text(), manner: 'notice' };
+    case bodyTag.action:
+      return { kind: 'text', text: reader.text(), manner: 'action' };
     case bodyTag.textVia: {
       const via = reader.text();
       return { kind: 'text', text: reader.text(), via };

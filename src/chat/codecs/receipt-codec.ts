@@ -116,6 +116,7 @@ const rejections: readonly RejectionCode[] = [
   'LOGGED_IN_ELSEWHERE',
   'ACCOUNT_DISABLED',
   'CODE_INVALID',
+  'BAD_PICTURE',
 ];
 const firstRejection = 128;
 

@@ -3,13 +3,17 @@ import type { ActionLog } from '../accounts/action-log.ts';
 import type { Attempts } from '../accounts/attempts.ts';
 import type { Invitations } from '../accounts/invitations.ts';
 import type { Leases } from '../accounts/leases.ts';
+import type { Profiles } from '../accounts/profiles.ts';
 import type { Tokens } from '../accounts/tokens.ts';
 import type { Amendments } from '../conversations/amendments.ts';
 import type { Conversations } from '../conversations/conversations.ts';
+import type { Details } from '../conversations/details.ts';
 import type { Files } from '../conversations/files.ts';
 import type { Hooks } from '../conversations/hooks.ts';
+import type { MemberPreferences } from '../conversations/preferences.ts';
 import type { Retention } from '../conversations/retention.ts';
 import type { Senders } from '../conversations/senders.ts';
+import type { Threads } from '../conversations/threads.ts';
 import type {
   administratorRow,
   disabledRow,
@@ -51,6 +55,10 @@ export interface Tables {
   readonly amendments: Amendments;
   readonly hooks: Hooks;
   readonly retention: Retention;
+  readonly details: Details;
+  readonly threads: Threads;
+  readonly profiles: Profiles;
+  readonly preferences: MemberPreferences;
 }
 
 /** Everything that a command may read and change. */

@@ -15,7 +15,10 @@ import { registerBearer } from './accounts/register-bearer.ts';
 import { rehash } from './accounts/rehash.ts';
 import { renewGuests } from './accounts/renew-guests.ts';
 import { resetPassword } from './accounts/reset-password.ts';
+import { setPicture } from './accounts/set-picture.ts';
+import { setPreferences } from './accounts/set-preferences.ts';
 import { setProfile } from './accounts/set-profile.ts';
+import { setStatus } from './accounts/set-status.ts';
 import { endSessions } from './administration/end-sessions.ts';
 import { noteAction } from './administration/note-action.ts';
 import { noteOutcome } from './administration/note-outcome.ts';
@@ -31,14 +34,21 @@ import { sendFile } from './files/send-file.ts';
 import { addMember, admitMember } from './groups/add-member.ts';
 import { announceGroup } from './groups/announce-group.ts';
 import { createGroup } from './groups/create-group.ts';
+import { createGroupLink } from './groups/create-group-link.ts';
 import { deleteGroup } from './groups/delete-group.ts';
+import { describeGroup } from './groups/describe-group.ts';
+import { joinByLink } from './groups/join-by-link.ts';
 import { joinGroup } from './groups/join-group.ts';
 import { leaveGroup } from './groups/leave-group.ts';
+import { openConversation } from './groups/open-conversation.ts';
 import { removeMember } from './groups/remove-member.ts';
 import { renameGroup } from './groups/rename-group.ts';
+import { revokeGroupLinks } from './groups/revoke-group-links.ts';
 import { setGroupListener } from './groups/set-group-listener.ts';
 import { setGroupPassword } from './groups/set-group-password.ts';
+import { setGroupPrivate } from './groups/set-group-private.ts';
 import { setGroupRetention } from './groups/set-group-retention.ts';
+import { setModerator } from './groups/set-moderator.ts';
 import { transferGroup } from './groups/transfer-group.ts';
 import { visitGroup } from './groups/visit-group.ts';
 import { createHook } from './hooks/create-hook.ts';
@@ -49,8 +59,11 @@ import { resumeHook } from './hooks/resume-hook.ts';
 import { importRecord } from './import/import-record.ts';
 import { acknowledge } from './messages/acknowledge.ts';
 import { advanceCursors } from './messages/advance-cursors.ts';
+import { advanceDevices } from './messages/advance-devices.ts';
 import { deleteMessage } from './messages/delete-message.ts';
 import { editMessage } from './messages/edit-message.ts';
+import { markThread } from './messages/mark-thread.ts';
+import { pin } from './messages/pin.ts';
 import { react } from './messages/react.ts';
 import { retain } from './messages/retain.ts';
 import { send } from './messages/send.ts';
@@ -70,6 +83,9 @@ const all = [
   ...[createGroup, announceGroup, joinGroup, leaveGroup, visitGroup, renameGroup, setGroupPassword],
   ...[removeMember, transferGroup, deleteGroup, setGroupListener, setGroupRetention],
   ...[send, editMessage, deleteMessage, react, retain, advanceCursors, acknowledge],
+  ...[setStatus, setPicture, setPreferences, advanceDevices, pin, markThread],
+  ...[describeGroup, setGroupPrivate, setModerator, openConversation],
+  ...[createGroupLink, revokeGroupLinks, joinByLink],
   ...[leaseUpload, cancelUpload, sendFile],
   ...[createHook, removeHook, resumeHook, postToHook, noteHooks],
   ...[addMember, admitMember, createReset, resetPassword, enterIdentity],

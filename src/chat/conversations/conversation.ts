@@ -10,7 +10,7 @@ import {
   type GroupData,
   rowPrefix,
 } from '../rows/row-codec.ts';
-import type { GroupAddress } from '../vocabulary/group-types.ts';
+import type { GroupAddress, Visibility } from '../vocabulary/group-types.ts';
 import type { AccountId, ConversationId, MembershipData } from '../vocabulary/types.ts';
 import type { DirectView, GroupView, LobbyView } from '../vocabulary/view.ts';
 import { Membership } from './membership.ts';
@@ -207,6 +207,7 @@ export class Group extends LargeConversation implements GroupView, GroupData, Ro
   #passwordHash: string | null;
   #credential: number;
   #listenerPort: number | null;
+  #visibility: Visibility;
 
   constructor(data: GroupData) {
     super(data);
@@ -219,6 +220,7 @@ export class Group extends LargeConversation implements GroupView, GroupData, Ro
     this.#passwordHash = data.passwordHash;
     this.#credential = data.credential;
     this.#listenerPort = data.listenerPort;
+    this.#visibility = data.visibility ?? 'public';
   }
 
   get name(): string {
@@ -251,6 +253,18 @@ export class Group extends LargeConversation implements GroupView, GroupData, Ro
 
   includes(account: AccountId): boolean {
     return this.membership(account) !== undefined;
+  }
+
+  get visibility(): Visibility {
+    return this.#visibility;
+  }
+
+  isVisibleTo(account: AccountId | null): boolean {
+    return this.#visibility === 'public' || (account !== null && this.includes(account));
+  }
+
+  setVisibility(visibility: Visibility): void {
+    this.#visibility = visibility;
   }
 
   setListenerPort(port: number | null): void {

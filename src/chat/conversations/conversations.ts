@@ -25,7 +25,7 @@ export class Conversations {
   }
 
   /** Read-only: groups change through this class, which records the changes. */
-  get groups(): Pick<Groups, 'byName' | 'byPort' | 'size' | 'inOrder' | 'membersInOrder'> {
+  get groups(): Pick<Groups, 'byName' | 'visibleTo' | 'byPort' | 'size' | 'inOrder' | 'membersInOrder'> {
     return this.#groups;
   }
 
@@ -94,6 +94,7 @@ export class Conversations {
     this.#changes.put(group);
   }
 
+  /** Accounts that join in one entry must do so in the order of their ids, which `restore` reproduces. */
   join(group: Group, account: AccountId, entry: EntryMetadata): void {
     this.enter(group, newMembership(account, group.lastSequence, entry.index));
   }
@@ -122,17 +123,18 @@ export class Conversations {
     this.#changes.dropStream(group.id);
   }
 
-  /** Appends the next message and moves the sender's read cursor to it. */
+  /** Appends the next message and, if `marksRead`, moves the sender's read cursor to it. */
   append(
     conversation: Conversation,
     message: Pick<Message, 'sequence' | 'index' | 'from'>,
     record: Uint8Array,
+    marksRead = true,
   ): void {
     conversation.append(message.sequence, message.index);
     this.#changes.append(conversation.id, message.sequence, record);
     this.#changes.put(conversation);
     const sender = conversation.membership(message.from);
-    if (sender?.markRead(message.sequence, message.sequence) === true) {
+    if (marksRead && sender?.markRead(message.sequence, message.sequence) === true) {
       conversation.recordMembership(this.#changes, sender);
     }
   }
@@ -204,7 +206,7 @@ export class Conversations {
       else this.#insertDirect(new DirectConversation(data));
     }
     for (const data of groups) this.#groups.add(new Group(data));
-    const inOrder = [...members].sort((a, b) => a.joinedIndex - b.joinedIndex);
+    const inOrder = [...members].sort((a, b) => a.joinedIndex - b.joinedIndex || a.account - b.account);
     for (const { conversation, ...data } of inOrder) this.#restoreMember(conversation, data);
   }
 

@@ -24,6 +24,12 @@ export class Groups {
     return this.#byFoldedName.get(foldName(name));
   }
 
+  /** Undefined also for a group that is hidden from the account. */
+  visibleTo(account: AccountId | null, name: string): Group | undefined {
+    const group = this.byName(name);
+    return group?.isVisibleTo(account) === true ? group : undefined;
+  }
+
   /** Groups with a port of their own, which is unique. */
   byPort(): ReadonlyMap<number, Group> {
     return this.#byPort;

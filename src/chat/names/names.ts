@@ -4,24 +4,32 @@
  */
 import { limits } from '../../base/limits.ts';
 
+/** Before this format, names had at most 20 characters and no punctuation. */
+const punctuationFormat = 5;
+
+export function nameMaxChars(format: number): number {
+  return format < punctuationFormat ? 20 : limits.nameMaxChars;
+}
+
+/** Format of the cluster that a new account with this name requires. */
+export function formatOfName(name: string): number {
+  return name.length > nameMaxChars(1) || /[._-]/.test(name) ? punctuationFormat : 1;
+}
+
+/** Letters and digits, with dots, hyphens and underscores between them. */
 export function isName(text: string): boolean {
-  if (text.length < limits.nameMinChars || text.length > limits.nameMaxChars) return false;
-  for (let at = 0; at < text.length; at++) {
-    if (!isAlphanumeric(text.charCodeAt(at))) return false;
-  }
-  return true;
+  return /^[\w.-]+$/.test(text) && hasNameShape(text) && !/^user-[0-9a-f]{8}$/i.test(text);
 }
 
 /** The shape of a normalized name: no separators, control or invisible characters, no ASCII capitals, and at least one non-ASCII letter. */
 export function isPreparedName(text: string): boolean {
+  if (!hasNameShape(text) || unprintable.test(text)) return false;
+  return /^[a-z0-9._\u0080-\uffff-]+$/.test(text) && /[\u0080-\uffff]/.test(text);
+}
+
+function hasNameShape(text: string): boolean {
   if (text.length < limits.nameMinChars || text.length > limits.nameMaxChars) return false;
-  let beyondAscii = false;
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (unit > 127) beyondAscii = true;
-    else if (!isAlphanumeric(unit) || (unit >= 65 && unit <= 90)) return false;
-  }
-  return beyondAscii && !unprintable.test(text);
+  return !/^[._-]|[._-]$/.test(text);
 }
 
 // Written as escapes: C1 controls, soft hyphen, spaces, direction marks, joiners, separators, surrogates, private use, non-characters.
@@ -35,18 +43,7 @@ export function bearerName(secretHash: string): string {
 
 /** ASCII letters, digits, `-` and `_`: no separator of any dialect. */
 export function isGroupName(text: string): boolean {
-  if (text.length < 1 || text.length > limits.groupNameMaxChars) return false;
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (!isAlphanumeric(unit) && unit !== 0x2d && unit !== 0x5f) return false;
-  }
-  return true;
-}
-
-function isAlphanumeric(unit: number): boolean {
-  const digit = unit >= 48 && unit <= 57;
-  const letter = (unit >= 65 && unit <= 90) || (unit >= 97 && unit <= 122);
-  return digit || letter;
+  return text.length <= limits.groupNameMaxChars && /^[\w-]+$/.test(text);
 }
 
 /** Folds ASCII capitals only. `toLowerCase` would turn the Kelvin sign into `k`, and depends on the platform's Unicode version. */

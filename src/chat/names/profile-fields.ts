@@ -24,3 +24,21 @@ const forbidden = new RegExp(
   '[\\u0000-\\u001f\\u007f-\\u009f\\u061c\\u200b-\\u200f\\u2028-\\u202e\\u2060-\\u2069\\ufeff]|' +
     '[\\ud800-\\udbff](?![\\udc00-\\udfff])|(?<![\\ud800-\\udbff])[\\udc00-\\udfff]',
 );
+
+/** Without control characters and line separators. Joiners are allowed, since emoji need them. */
+export function isOneLine(text: string): boolean {
+  return !/[\p{Cc}\u2028\u2029]/u.test(text);
+}
+
+/** The first bytes of each format, in base64. None of them can hold a script. */
+const pictureSignatures = [
+  ['image/png', /^iVBORw0KGg/],
+  ['image/jpeg', /^\/9j\//],
+  ['image/webp', /^UklGR.{6}XRUJQ/],
+] as const;
+
+/** The media type of a picture in base64; null if it is none. */
+export function pictureType(picture: string): string | null {
+  if (picture.length % 4 !== 0 || !/^[A-Za-z0-9+/]+={0,2}$/.test(picture)) return null;
+  return pictureSignatures.find(([, signature]) => signature.test(picture))?.[0] ?? null;
+}

@@ -1,8 +1,10 @@
-/** Rows of what belongs to a conversation: amendments, retention, webhooks. */
+/** Rows of what belongs to a conversation: amendments, retention, details, threads, webhooks. */
 import { flag, integer, list, nonNegativeOrNull, record, text, textOrNull } from '../codecs/fields.ts';
 import type { AmendedMessage, AmendmentHead } from '../vocabulary/amendment-types.ts';
+import type { ConversationDetails } from '../vocabulary/group-types.ts';
 import type { HookId, HookView } from '../vocabulary/hook-types.ts';
 import type { RetentionData } from '../vocabulary/retention-types.ts';
+import type { Thread } from '../vocabulary/thread-types.ts';
 import type { ConversationId } from '../vocabulary/types.ts';
 import { rowPrefix } from './row-codec.ts';
 import { type RowType, rowType } from './table.ts';
@@ -57,6 +59,39 @@ export const retentionRow: RowType<ConversationId, RetentionData> = rowType({
     checkpoints: list(record({ clusterMs: integer, sequence: integer, revision: integer })),
   },
 });
+
+export const detailsRow: RowType<ConversationId, ConversationDetails> = rowType({
+  prefix: rowPrefix.details,
+  ...byConversation,
+  fields: {
+    topic: text,
+    topicBy: integer,
+    topicMs: integer,
+    description: text,
+    moderators: list(integer),
+    pins: list(record({ sequence: integer, by: integer, pinnedMs: integer })),
+    links: list(record({ codeHash: text, untilMs: integer })),
+  },
+});
+
+export const threadRow: RowType<string, Thread> = rowType({
+  prefix: rowPrefix.thread,
+  idOf: threadId,
+  parseId(id) {
+    const [conversation = '', root] = id.split('/');
+    return { conversation, root: Number(root) };
+  },
+  fields: {
+    replies: list(integer),
+    lastMs: integer,
+    authors: list(integer),
+    followers: list(record({ account: integer, read: integer })),
+  },
+});
+
+export function threadId({ conversation, root }: Pick<Thread, 'conversation' | 'root'>): string {
+  return `${conversation}/${root}`;
+}
 
 /** How far an outgoing webhook got. */
 export const hookProgress = { cursor: integer, failures: integer, fault: text, suspended: flag() };

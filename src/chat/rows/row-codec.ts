@@ -3,8 +3,9 @@
  * Decoders return null for damaged rows and for those of newer versions.
  */
 import { type ByteReader, ByteWriter, MalformedBytes, readAll } from '../codecs/bytes.ts';
+import { oneOf } from '../codecs/fields.ts';
 import { readResult, writeResult } from '../codecs/receipt-codec.ts';
-import type { GroupAddress } from '../vocabulary/group-types.ts';
+import type { GroupAddress, Visibility } from '../vocabulary/group-types.ts';
 import type { TokenId } from '../vocabulary/token-types.ts';
 import type {
   AccountId,
@@ -24,9 +25,11 @@ const tokenSessionVersion = 4;
 const sessionVersions = [version, sessionVersion, derivedVersion, tokenSessionVersion];
 /** Version 1 stored only the delivered cursors. */
 const conversationVersion = 2;
-/** Version 2 added the port, version 3 the alias. Groups without them are written in the older version. */
+/** Version 2 added the port, version 3 the alias, version 4 the visibility. Groups without them are written in the older version. */
 const portGroupVersion = 2;
 const aliasGroupVersion = 3;
+const hiddenGroupVersion = 4;
+const visibilityField = oneOf('public', 'private', 'unnamed');
 
 export const rowPrefix = {
   account: 'a/',
@@ -62,6 +65,13 @@ export const rowPrefix = {
   lastSeen: 'y/',
   identity: 'z/',
   administratorInvitation: 'I/',
+  details: 'G/',
+  /** `T/<conversation>/<root>` */
+  thread: 'T/',
+  profile: 'A/',
+  devices: 'D/',
+  /** `M/<conversation>/<account>` */
+  preferences: 'M/',
 } as const;
 
 /**
@@ -87,6 +97,8 @@ export interface GroupData {
   readonly id: ConversationId;
   readonly name: string;
   readonly alias: string | null;
+  /** Default: public. */
+  readonly visibility?: Visibility;
   readonly owner: AccountId | null;
   readonly passwordHash: string | null;
   readonly credential: number;
@@ -183,10 +195,12 @@ export function encodeGroup(group: GroupData): Uint8Array {
   writer.integer(group.address?.port ?? 0);
   if (layout >= portGroupVersion) writer.integer(group.listenerPort ?? 0);
   if (layout >= aliasGroupVersion) writer.text(group.alias ?? '');
+  if (layout >= hiddenGroupVersion) visibilityField.write(writer, group.visibility ?? 'public');
   return writer.take();
 }
 
-function groupLayout({ listenerPort, alias }: GroupData): number {
+function groupLayout({ listenerPort, alias, visibility = 'public' }: GroupData): number {
+  if (visibility !== 'public') return hiddenGroupVersion;
   if (alias !== null) return aliasGroupVersion;
   return listenerPort === null ? version : portGroupVersion;
 }
@@ -194,16 +208,17 @@ function groupLayout({ listenerPort, alias }: GroupData): number {
 export function decodeGroup(id: ConversationId, value: Uint8Array): GroupData | null {
   return readAll(value, (reader) => {
     const layout = reader.byte();
-    if (layout < version || layout > aliasGroupVersion) throw new MalformedBytes('unknown version');
+    if (layout < version || layout > hiddenGroupVersion) throw new MalformedBytes('unknown version');
     const [lastSequence, lastIndex] = [reader.integer(), reader.integer()];
     const [name, owner, passwordHash] = [reader.text(), reader.integer() || null, reader.text() || null];
     const [credential, createdMs] = [reader.integer(), reader.integer()];
     const [host, port] = [reader.text(), reader.integer()];
     const address = host === '' ? null : { host, port };
     const listenerPort = layout >= portGroupVersion ? reader.integer() || null : null;
-    const alias = layout >= aliasGroupVersion ? reader.text() : null;
+    const alias = layout >= aliasGroupVersion ? reader.text() || null : null;
+    const visibility = layout >= hiddenGroupVersion ? visibilityField.read(reader) : 'public';
     const about = { name, alias, owner, passwordHash, credential, createdMs, address, listenerPort };
-    return { id, ...about, lastSequence, lastIndex };
+    return { id, ...about, visibility, lastSequence, lastIndex };
   });
 }
 

@@ -44,6 +44,8 @@ export interface Amendment {
 export interface AmendmentEvent {
   readonly kind: 'amended';
   readonly amendment: Amendment;
+  /** The reason given for a deletion. Not stored. */
+  readonly comment?: string;
 }
 
 /** The accounts that gave one reaction, in order. */

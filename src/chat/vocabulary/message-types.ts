@@ -2,6 +2,9 @@
 import type { FileDescription } from './file-types.ts';
 import type { AccountId, ConversationId } from './ids.ts';
 
+/** As in IRC: programs must not answer a notice; an action reads `* ann waves`. */
+export type Manner = 'notice' | 'action';
+
 /** Stored records keep their kind: add kinds, never change them. */
 export type MessageBody =
   | {
@@ -9,6 +12,8 @@ export type MessageBody =
       readonly text: string;
       /** Name of the webhook that posted it on behalf of `from`. */
       readonly via?: string;
+      /** Never together with `via`. */
+      readonly manner?: Manner;
     }
   | { readonly kind: 'file'; readonly file: FileDescription };
 

@@ -2,6 +2,7 @@
 
 import type { AdministrationReceipt } from './administration-types.ts';
 import type { AmendmentEvent, AmendmentReceipt } from './amendment-types.ts';
+import type { StateChange } from './change-types.ts';
 import type { FileReceipt } from './file-types.ts';
 import type { GroupEvent, GroupReceipt } from './group-types.ts';
 import type { HookId, HookReceipt } from './hook-types.ts';
@@ -123,7 +124,7 @@ export type AccountReceipt =
   | { readonly kind: 'profile-set' }
   | { readonly kind: 'guest-entered'; readonly account: AccountId; readonly name: string }
   | { readonly kind: 'bearer-registered'; readonly account: AccountId; readonly name: string }
-  /** The answer to commands that nodes propose for themselves. */
+  /** The answer to commands that have nothing to report. */
   | { readonly kind: 'noted' };
 
 export type Receipt =
@@ -192,7 +193,8 @@ export type RejectionCode =
   | 'UNKNOWN_HOOK'
   | 'LOGGED_IN_ELSEWHERE'
   | 'ACCOUNT_DISABLED'
-  | 'CODE_INVALID';
+  | 'CODE_INVALID'
+  | 'BAD_PICTURE';
 
 export type Result =
   | { readonly ok: true; readonly receipt: Receipt }
@@ -213,6 +215,7 @@ export type ChatEvent =
   | { readonly kind: 'cursor-advanced'; readonly advance: CursorAdvance }
   /** A message was delivered whose sender requested a receipt. */
   | { readonly kind: 'receipt'; readonly receipt: DeliveryReceipt }
+  | { readonly kind: 'changed'; readonly change: StateChange }
   | TokenEvent
   | GroupEvent
   | AmendmentEvent

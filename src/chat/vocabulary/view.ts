@@ -2,9 +2,11 @@
 import type { ActionRecord } from './administration-types.ts';
 import type { AmendedMessage, AmendmentHead } from './amendment-types.ts';
 import type { FileId, FileReference, ManifestAddress, UploadLease } from './file-types.ts';
-import type { GroupAddress } from './group-types.ts';
+import type { DetailsView, GroupAddress, Visibility } from './group-types.ts';
 import type { HookId, HookView } from './hook-types.ts';
+import type { PreferencesView, ProfilesView } from './profile-types.ts';
 import type { RetentionData } from './retention-types.ts';
+import type { ThreadsView } from './thread-types.ts';
 import type { TokenId, TokenView } from './token-types.ts';
 import type {
   Account,
@@ -76,6 +78,8 @@ export interface ChatView {
   /** Unordered. */
   amendedMessages(conversation: ConversationId): Iterable<AmendedMessage>;
   groupByName(name: string): GroupView | undefined;
+  /** The same, without groups that are hidden from the account. */
+  groupFor(account: AccountId | null, name: string): GroupView | undefined;
   /** Sorted by lower-cased name, without the lobby. */
   groups(): readonly GroupView[];
   /** Groups with a port of their own on every node. */
@@ -89,6 +93,10 @@ export interface ChatView {
   /** Number of messages that the account has sent. */
   sentBy(account: AccountId): number;
   readonly files: FilesView;
+  readonly details: DetailsView;
+  readonly threads: ThreadsView;
+  readonly profiles: ProfilesView;
+  readonly preferences: PreferencesView;
 }
 
 export interface LastLogin {
@@ -182,7 +190,7 @@ export interface GroupView extends CommonView {
   readonly name: string;
   /** Second name, from an import. */
   readonly alias: string | null;
-  /** Null for a group that another server hosts. */
+  /** Null for an unnamed group, and for one that another server hosts. */
   readonly owner: AccountId | null;
   /** argon2id in PHC form; null: anyone may join. Only members can read a group with a password. */
   readonly passwordHash: string | null;
@@ -192,6 +200,8 @@ export interface GroupView extends CommonView {
   readonly address: GroupAddress | null;
   readonly listenerPort: number | null;
   readonly memberCount: number;
+  readonly visibility: Visibility;
+  isVisibleTo(account: AccountId | null): boolean;
   /** In order of joining. */
   members(): Iterable<AccountId>;
 }

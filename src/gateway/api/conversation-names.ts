@@ -1,12 +1,12 @@
 /** Conversations in URLs: by id (`d:3:7`, `g:12`, `lobby`), by a user's name, or by `#` and a group's name. */
 import { type Static, Type } from '@sinclair/typebox';
-import { groupMark, groupNameIn, lobbyName } from '../../base/addresses.ts';
+import { groupMark, lobbyName } from '../../base/addresses.ts';
 import { CodedError } from '../../base/errors.ts';
 import { lobbyId } from '../../chat/conversations/conversation.ts';
-import { foldName } from '../../chat/names/names.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView } from '../../chat/vocabulary/view.ts';
 import { closed } from '../../protocol/operations/schemas.ts';
+import { conversationIdOf } from '../reads/conversation-reads.ts';
 
 export const conversationName = Type.String({
   minLength: 1,
@@ -51,12 +51,7 @@ export function conversationOf(view: View, account: AccountId, given: string): C
 
 function idOf(view: View, account: AccountId, given: string): string {
   if (given === lobbyId || given.includes(':')) return given;
-  const group = groupNameIn(given);
-  if (group === null) {
-    const other = view.accountByName(given);
-    return other === undefined ? '' : view.directConversation(account, other.id);
-  }
-  return foldName(group) === lobbyName ? lobbyId : (view.groupByName(group)?.id ?? '');
+  return conversationIdOf(view, account, given);
 }
 
 function missing(given: string): CodedError {

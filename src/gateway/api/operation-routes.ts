@@ -39,14 +39,14 @@ function addRoute(
   operation: Operation,
   http: HttpRoute,
 ): void {
-  const { route, status = 200, repeatable = true, implied = {}, fields, ...described } = http;
+  const { route, status = 200, repeatable = true, implied = {}, without = [], fields, ...described } = http;
   const [method = '', path = ''] = route.split(' ');
   const inPath = [...path.matchAll(/:(\w+)/g)].map(([, name = '']) => name);
   const all: TProperties = { ...operation.fields, ...fields };
   const conversationField = ['conversation', 'to', 'with'].find(
     (name) => inPath[0] === 'conversation' && name in all,
   );
-  const elsewhere = new Set([...inPath, ...Object.keys(implied), conversationField]);
+  const elsewhere = new Set([...inPath, ...without, ...Object.keys(implied), conversationField]);
   const rest = Object.fromEntries(Object.entries(all).filter(([name]) => !elsewhere.has(name)));
   const isRead = method === 'GET';
   const params = Object.fromEntries(

@@ -6,7 +6,7 @@ import type { Hints } from '../../delivery/outbox.ts';
 import type { AmendmentPush, Push } from '../../delivery/ports.ts';
 import type { Correlation, NativeEvent, NativeReply } from '../../protocol/native.ts';
 import { deletedAccountName, type Reply } from '../../protocol/requests.ts';
-import { entryOf, noticeOf } from '../reads/entries.ts';
+import { changeNoticeOf, entryOf, noticeOf } from '../reads/entries.ts';
 
 export type ClosingCode = Extract<NativeEvent, { ev: 'closing' }>['code'];
 
@@ -51,12 +51,16 @@ function advancedEvents(
 }
 
 /** Converts what delivery reports beside messages to events. */
-export function hintsOf(view: Pick<ChatView, 'accountById'>, tell: (event: NativeEvent) => void): Hints {
+export function hintsOf(
+  view: Pick<ChatView, 'accountById' | 'profiles'>,
+  tell: (event: NativeEvent) => void,
+): Hints {
   return {
     advanced: (advance) => {
       for (const event of advancedEvents(view, advance)) tell(event);
     },
     group: (event) => tell({ ev: 'group', ...noticeOf(event) }),
+    changed: (change) => tell({ ev: 'changed', ...changeNoticeOf(view, change) }),
   };
 }
 

@@ -1,8 +1,10 @@
 /** Groups, members and conversations as one account may see them. Call these after a read barrier. */
 
-import { groupMark, lobbyName } from '../../base/addresses.ts';
+import { groupMark, groupNameIn, lobbyName } from '../../base/addresses.ts';
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { firstAbove } from '../../base/sorted.ts';
+import { lobbyId } from '../../chat/conversations/conversation.ts';
 import { foldName } from '../../chat/names/names.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView, GroupView } from '../../chat/vocabulary/view.ts';
@@ -43,9 +45,8 @@ export class ConversationReads {
 
   /** `account` null: the reader is not logged in. */
   groups(account: AccountId | null, page: NamePage = {}): readonly GroupEntry[] {
-    return pageOf(this.#view.groups(), ({ name }) => name, page).map((group) =>
-      this.#entryOf(group, account),
-    );
+    const visible = this.#view.groups().filter((group) => group.isVisibleTo(account));
+    return pageOf(visible, ({ name }) => name, page).map((group) => this.#entryOf(group, account));
   }
 
   /** Accounts outside a closed group learn that it exists, not who is in it. */
@@ -53,6 +54,7 @@ export class ConversationReads {
     const closed = group.passwordHash !== null;
     const joined = account !== null && group.includes(account);
     const isShown = account !== null && (joined || !closed);
+    const { topic, description } = this.#view.details.of(group.id);
     return {
       conversation: group.id,
       name: group.name,
@@ -63,20 +65,26 @@ export class ConversationReads {
       address: group.address,
       ...(group.listenerPort === null ? {} : { port: group.listenerPort }),
       ...this.#keepDays(group.id),
+      ...(group.visibility === 'public' ? {} : { private: true }),
+      ...(group.visibility === 'unnamed' ? { unnamed: true } : {}),
+      ...(isShown && topic !== '' ? { topic } : {}),
+      ...(isShown && description !== '' ? { description } : {}),
       createdMs: isShown ? group.createdMs : null,
     };
   }
 
   /** Ordered by name. Throws `CodedError` NOT_A_MEMBER to others when the group is closed. */
   members(account: AccountId, request: { readonly group: string } & NamePage): readonly MemberEntry[] {
-    const group = this.#view.groupByName(request.group);
+    const group = this.#view.groupFor(account, request.group);
     if (group === undefined) throw new CodedError('UNKNOWN_GROUP');
     if (group.passwordHash !== null && !group.includes(account)) throw new CodedError('NOT_A_MEMBER');
     const members = this.#view.membersInOrder(group.id);
+    const { moderators } = this.#view.details.of(group.id);
     return pageOf(members, (member) => this.#nameOf(member), request).map((member) => ({
       name: this.#nameOf(member),
       online: this.#presence.isOnline(member),
       owner: member === group.owner,
+      ...(moderators.includes(member) ? { moderator: true } : {}),
     }));
   }
 
@@ -92,6 +100,7 @@ export class ConversationReads {
     return own.map((conversation) => {
       const { id, kind, firstSequence, lastSequence, lastIndex } = conversation;
       const read = conversation.read(account);
+      const preferences = this.#view.preferences.of(account, id);
       return {
         conversation: id,
         kind,
@@ -102,10 +111,21 @@ export class ConversationReads {
         delivered: conversation.delivered(account),
         read,
         // The lobby's whole history is not unread for an account that never opened it.
-        unread: kind === 'lobby' && read === 0 ? 0 : lastSequence - read,
+        unread:
+          kind === 'lobby' && read === 0
+            ? 0
+            : lastSequence - read - this.#view.threads.repliesAfter(id, read),
         others: othersOf(conversation, account),
+        ...this.#peopleOf(conversation, account),
+        ...(preferences === undefined ? {} : { preferences }),
       };
     });
+  }
+
+  #peopleOf(conversation: ConversationView, account: AccountId): Pick<ConversationEntry, 'people'> {
+    if (conversation.kind !== 'group' || conversation.visibility !== 'unnamed') return {};
+    const others = this.#view.membersInOrder(conversation.id).filter((member) => member !== account);
+    return { people: others.map((member) => this.#nameOf(member)) };
   }
 
   #addressOf(conversation: ConversationView, account: AccountId): string {
@@ -149,24 +169,26 @@ function othersOf(conversation: ConversationView, account: AccountId): Conversat
 }
 
 /** `list` is in the order of folded names. */
-function pageOf<T>(
+export function pageOf<T>(
   list: readonly T[],
   nameOf: (item: T) => string,
   { limit, after }: NamePage,
 ): readonly T[] {
-  const first = after === undefined ? 0 : firstAbove(list, nameOf, foldName(after));
+  const first =
+    after === undefined ? 0 : firstAbove(list, (item) => foldName(nameOf(item)) > foldName(after));
   return first === 0 && limit === undefined ? list : list.slice(first, first + (limit ?? list.length));
 }
 
-/** Index of the first name above `folded`, by binary search. */
-function firstAbove<T>(list: readonly T[], nameOf: (item: T) => string, folded: string): number {
-  let from = 0;
-  let to = list.length;
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    const item = list[middle];
-    if (item !== undefined && foldName(nameOf(item)) <= folded) from = middle + 1;
-    else to = middle;
+/** Empty if nobody and no group has the address. Checks no permission. */
+export function conversationIdOf(
+  view: Pick<ChatView, 'accountByName' | 'groupByName' | 'directConversation'>,
+  account: AccountId,
+  address: string,
+): string {
+  const group = groupNameIn(address);
+  if (group === null) {
+    const other = view.accountByName(address);
+    return other === undefined ? '' : view.directConversation(account, other.id);
   }
-  return from;
+  return foldName(group) === lobbyName ? lobbyId : (view.groupByName(group)?.id ?? '');
 }

@@ -1,10 +1,14 @@
-/** Converts messages and group events of the state to the protocol's entries. */
+/** Converts messages, accounts and events of the state to the protocol's entries. */
+
+import type { StateChange } from '../../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../../chat/vocabulary/group-types.ts';
-import type { Message, MessageBody } from '../../chat/vocabulary/types.ts';
+import type { AccountId, Message, MessageBody } from '../../chat/vocabulary/types.ts';
+import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { MessageState } from '../../delivery/ports.ts';
+import { nameOf } from '../../delivery/present-form.ts';
 import { fileSentence } from '../../protocol/file-text.ts';
-import type { GroupNotice } from '../../protocol/native.ts';
-import type { MessageEntry } from '../../protocol/requests.ts';
+import type { ChangeNotice, GroupNotice } from '../../protocol/native.ts';
+import type { MessageEntry, PersonEntry } from '../../protocol/requests.ts';
 
 /** `state`: edits, reactions and deletion, which only the native protocol shows. */
 export function entryOf(message: Message, from: string, to: string, state: MessageState = {}): MessageEntry {
@@ -14,9 +18,10 @@ export function entryOf(message: Message, from: string, to: string, state: Messa
   return { conversation, sequence, index, from, to, number, ...answered, ...content, sentMs, ...state };
 }
 
-function contentOf(body: MessageBody, index: number): Pick<MessageEntry, 'text' | 'file' | 'via'> {
+function contentOf(body: MessageBody, index: number): Pick<MessageEntry, 'text' | 'file' | 'via' | 'manner'> {
   switch (body.kind) {
     case 'text':
+      if (body.manner !== undefined) return { text: body.text, manner: body.manner };
       return body.via === undefined ? { text: body.text } : { text: body.text, via: body.via };
     case 'file':
       return { text: fileSentence(body.file), file: { id: index, ...body.file } };
@@ -43,4 +48,26 @@ export function noticeOf(event: GroupEvent): GroupNotice {
     case 'member-left':
       return { ...about, kind: event.reason === 'removed' ? 'removed' : 'left', user: event.accountName };
   }
+}
+
+type PeopleView = Pick<ChatView, 'accountById' | 'profiles'>;
+
+export function personOf(view: PeopleView, account: AccountId): PersonEntry {
+  const displayName = view.accountById(account)?.displayName ?? null;
+  const { statusText, statusEmoji, quietUntilMs, picture } = view.profiles.of(account);
+  return {
+    name: nameOf(view, account),
+    ...(displayName === null ? {} : { displayName }),
+    ...(statusText === '' ? {} : { statusText }),
+    ...(statusEmoji === '' ? {} : { statusEmoji }),
+    ...(quietUntilMs === 0 ? {} : { quietUntilMs }),
+    ...(picture === 0 ? {} : { picture }),
+  };
+}
+
+export function changeNoticeOf(view: PeopleView, change: StateChange): ChangeNotice {
+  if (change.what === 'person') return { what: 'person', person: personOf(view, change.account) };
+  if ('by' in change) return { ...change, by: nameOf(view, change.by) };
+  const { account: _account, ...own } = change;
+  return own;
 }

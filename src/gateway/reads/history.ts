@@ -113,7 +113,7 @@ export class HistoryReader {
    */
   conversation(account: AccountId, address: string): ConversationView | null {
     // Names have no colon, ids of conversations do.
-    if (address.includes(':')) return this.#byId(account, address);
+    if (address.includes(':')) return this.byId(account, address);
     const groupName = groupNameIn(address);
     if (address === deletedAccountName) return this.#newestWithDeleted(account);
     if (groupName === null) {
@@ -122,7 +122,7 @@ export class HistoryReader {
       return this.#view.conversation(this.#view.directConversation(account, other.id)) ?? null;
     }
     if (foldName(groupName) === lobbyName) return this.#view.conversation(lobbyId) ?? null;
-    const group = this.#view.groupByName(groupName);
+    const group = this.#view.groupFor(account, groupName);
     if (group?.includes(account)) return group;
     throw new CodedError(group?.passwordHash === null ? 'NOT_A_MEMBER' : 'UNKNOWN_GROUP');
   }
@@ -138,10 +138,11 @@ export class HistoryReader {
     return newest;
   }
 
-  #byId(account: AccountId, id: string): ConversationView {
+  /** Throws `CodedError` unless the account is a member. */
+  byId(account: AccountId, id: string): ConversationView {
     const conversation = this.#view.conversation(id);
     if (conversation?.includes(account)) return conversation;
-    throw new CodedError(conversation?.kind === 'group' ? 'UNKNOWN_GROUP' : 'UNKNOWN_USER');
+    throw new CodedError(id.startsWith('g:') ? 'UNKNOWN_GROUP' : 'UNKNOWN_USER');
   }
 
   /** At most one page. The caller checks whether the account may read it. */
@@ -149,6 +150,13 @@ export class HistoryReader {
     const records = await this.#store.readStream(conversation, { from, to, limit: pageRecords });
     const sent = records.map(({ sequence, record }) => decodeMessage(conversation, sequence, record));
     return (await presentForms(this.#present, sent)).map((one) => this.#entry(one));
+  }
+
+  /** The messages with these sequences that still exist, in that order. The caller checks whether the account may read them. */
+  async pick(conversation: string, sequences: readonly number[]): Promise<readonly MessageEntry[]> {
+    const picked: MessageEntry[] = [];
+    for (const sequence of sequences) picked.push(...(await this.page(conversation, sequence, sequence)));
+    return picked;
   }
 
   #entry({ message, state }: PresentMessage): MessageEntry {

@@ -89,7 +89,7 @@ export class Administration {
     if (refused !== null) return refused;
     const { view } = this.#options;
     const folded = foldName(after);
-    const all = [...view.groups()].sort((a, b) => (foldName(a.name) < foldName(b.name) ? -1 : 1));
+    const all = view.groups().filter((group) => group.isVisibleTo(null));
     const from = all.findIndex(({ name }) => foldName(name) > folded);
     const groups = from < 0 ? [] : all.slice(from, from + limit).map((group) => groupEntry(view, group));
     return { kind: 'done', value: { groups, more: from >= 0 && from + limit < all.length } };

@@ -11,9 +11,11 @@ import type { Reply } from '../../protocol/requests.ts';
 import type { AddressLimits } from '../connections/address-limits.ts';
 import type { ConnectionContext } from '../connections/context.ts';
 import type { Hasher } from '../secrets/hasher.ts';
+import { hashSecret } from '../secrets/identifiers.ts';
 import { normalisedPassword } from '../secrets/passwords.ts';
 import type { Propose } from './authentication.ts';
 import { type GuessLimiter, limitedText } from './guess-limiter.ts';
+import { preparedName } from './name-preparation.ts';
 import type { Policy } from './policy.ts';
 import { answeredAs, type Rejection, registrationLimited, rejection } from './replies.ts';
 
@@ -51,6 +53,14 @@ export class GroupService {
     return answeredAs(request.op, await this.#options.propose(context, command, numbering));
   }
 
+  async admit(
+    context: ConnectionContext,
+    request: AdmissionRequest,
+    numbering: Numbering | null,
+  ): Promise<Reply> {
+    return answeredAs(request.op, await this.#options.propose(context, admissionOf(request), numbering));
+  }
+
   #command(
     context: ConnectionContext,
     request: HandledGroupRequest,
@@ -86,9 +96,12 @@ export class GroupService {
     request: Request<'create-group' | 'set-group-password'>,
   ): Promise<Command | Rejection> {
     const passwordHash = await this.#hash(context, request.password);
-    return passwordHash === undefined
-      ? rejection('TOO_LONG')
-      : { kind: request.op, name: request.group, passwordHash };
+    if (passwordHash === undefined) return rejection('TOO_LONG');
+    const fields = { name: request.group, passwordHash };
+    const isPrivate = request.op === 'create-group' && request.private === true;
+    return isPrivate
+      ? { kind: 'create-group', ...fields, visibility: 'private' }
+      : { kind: request.op, ...fields };
   }
 
   async #join(
@@ -98,7 +111,7 @@ export class GroupService {
   ): Promise<Command | Rejection> {
     const { view, barrier } = this.#options;
     await barrier();
-    const group = view.groupByName(request.group);
+    const group = view.groupFor(context.identity?.account ?? null, request.group);
     const common = { kind: 'join-group', name: request.group, create: request.create === true } as const;
     if (group === undefined) {
       const passwordHash = common.create ? await this.#hash(context, request.password) : null;
@@ -133,6 +146,24 @@ export class GroupService {
     if (identity === null) return unusableHash;
     const normal = normalisedPassword(password);
     return normal === null ? undefined : this.#options.hasher.hash(normal);
+  }
+}
+
+type AdmissionRequest = Request<'create-group-link' | 'join-by-link' | 'open-conversation'>;
+
+const dayMs = 24 * 3_600_000;
+
+/** Only the hash of a link's code enters the log. */
+function admissionOf(request: AdmissionRequest): Command {
+  switch (request.op) {
+    case 'create-group-link': {
+      const { group: name, code, days = 7 } = request;
+      return { kind: request.op, name, codeHash: hashSecret(code), lifetimeMs: days * dayMs };
+    }
+    case 'join-by-link':
+      return { kind: request.op, conversation: request.conversation, codeHash: hashSecret(request.code) };
+    case 'open-conversation':
+      return { kind: request.op, users: request.users.match(/[^\s,]+/g)?.map(preparedName) ?? [] };
   }
 }
 

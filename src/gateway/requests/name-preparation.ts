@@ -47,7 +47,8 @@ export function isAllowedName(name: string, rule: NameRule): boolean {
   if (rule === 'ascii' || !isPreparedName(name)) return false;
   // Characters with a compatibility equivalent are disallowed (HasCompat, RFC 8264).
   if (name.normalize('NFKC') !== name || /^\p{M}/u.test(name)) return false;
-  return scripts.some((script) => script.test(name));
+  const letters = name.replace(/[._-]/g, '');
+  return scripts.some((script) => script.test(letters));
 }
 
 function isAscii(text: string): boolean {

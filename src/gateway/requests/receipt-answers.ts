@@ -120,10 +120,11 @@ function accountSuccess(context: ConnectionContext, receipt: AccountReceipt): Su
       return { op: 'login', user: receipt.name };
     case 'password-changed':
       return { op: 'change-password' };
+    // `answeredAs` sets the operation.
+    case 'noted':
     case 'profile-set':
       return { op: 'set-profile' };
     case 'bearer-registered':
-    case 'noted':
       throw new CodedError('INTERNAL');
     default:
       unreachable(receipt);

@@ -34,18 +34,19 @@ import type { Uploads } from '../files/uploads.ts';
 import { ConversationReads, type PresenceView } from '../reads/conversation-reads.ts';
 import { HistoryReader } from '../reads/history.ts';
 import { MessageSearch, type SearchPort } from '../reads/message-search.ts';
+import { readPeople, readPicture } from '../reads/people-reads.ts';
 import { ReadBarrier } from '../reads/read-barrier.ts';
+import { ThreadReads } from '../reads/thread-reads.ts';
 import type { Hasher } from '../secrets/hasher.ts';
 import type { SecureBytes } from '../secrets/identifiers.ts';
 import { AccountService } from './account-service.ts';
-import { addressFault } from './address-fault.ts';
 import { Administration } from './administration.ts';
 import { AmendmentService } from './amendment-service.ts';
 import { Authentication } from './authentication.ts';
-import { FileService } from './file-service.ts';
 import { GroupService } from './group-service.ts';
 import { GuessLimiter } from './guess-limiter.ts';
 import { HookService, type HookServiceOptions } from './hook-service.ts';
+import { MessageService } from './message-service.ts';
 import { withPreparedNames } from './name-preparation.ts';
 import { PasswordlessLogin } from './passwordless-login.ts';
 import { isPublic, type Policy } from './policy.ts';
@@ -85,11 +86,12 @@ export class Service {
   readonly #options: ServiceOptions;
   readonly #barrier: ReadBarrier;
   readonly #authentication: Authentication;
-  readonly #files: FileService;
+  readonly #messages: MessageService;
   readonly #amendments: AmendmentService;
   readonly #entrance: PasswordlessLogin;
   readonly #groups: GroupService;
   readonly #reads: ConversationReads;
+  readonly #threads: ThreadReads;
   readonly #search: MessageSearch;
   readonly #successes: ReceiptAnswers;
 
@@ -99,6 +101,7 @@ export class Service {
     this.history = new HistoryReader(options);
     this.#search = new MessageSearch(options.view, this.history, options.search ?? null);
     this.#reads = new ConversationReads(options.view, options.presence);
+    this.#threads = new ThreadReads(options.view, this.history);
     this.#successes = new ReceiptAnswers(options.view, options.presence);
     this.proposeOwn = (command) =>
       options.engine.propose(encodeProposal({ numbering: null, actor: null, command }), formatOf(command));
@@ -111,7 +114,7 @@ export class Service {
     };
     this.guard = new GuessLimiter({ ...shared, isOn: options.policy.limitsGuessing });
     this.addresses = new AddressLimits(options.clock, options.policy.addresses, options.logger);
-    this.#files = new FileService(shared);
+    this.#messages = new MessageService({ ...shared, history: this.history });
     this.#amendments = new AmendmentService(shared);
     const parts = { ...shared, guard: this.guard, addresses: this.addresses };
     this.#authentication = new Authentication({ ...parts, tokenUsed: (token) => this.tokens.used(token) });
@@ -129,7 +132,7 @@ export class Service {
    */
   execute(context: ConnectionContext, asked: ClientRequest, numbering: Numbering | null): Promise<Reply> {
     const request = withPreparedNames(asked);
-    const decides = exclusive.has(request.op);
+    const decides = exclusive.has(request.op) || (request.op === 'send' && request.thread !== undefined);
     if (context.identityChange === null && !decides) return this.#run(context, request, numbering);
     const before = context.identityChange ?? Promise.resolve();
     const running = before.then(() => this.#run(context, request, numbering));
@@ -201,7 +204,7 @@ export class Service {
     if (isAmendment(request)) return this.#amendments.change(context, request, numbering);
     switch (request.op) {
       case 'send':
-        return this.#send(context, request, numbering);
+        return this.#messages.send(context, request, numbering);
       case 'register':
         return this.#authentication.register(context, request, numbering);
       case 'login':
@@ -219,12 +222,16 @@ export class Service {
       case 'create-hook':
         return this.hooks.create(context, request, numbering);
       case 'send-file':
-        return this.#files.send(context, request, numbering);
+        return this.#messages.sendFile(context, request, numbering);
       case 'create-group':
       case 'join-group':
       case 'set-group-password':
       case 'announce-group':
         return this.#groups.change(context, request, numbering);
+      case 'create-group-link':
+      case 'join-by-link':
+      case 'open-conversation':
+        return this.#groups.admit(context, request, numbering);
       default:
         unreachable(request);
     }
@@ -239,19 +246,6 @@ export class Service {
     const command = changeOperations[request.op].command(request as never);
     if (typeof command === 'string') return refused(command);
     return this.#propose(context, command, numbering).then((reply) => answeredAs(request.op, reply));
-  }
-
-  #send(
-    context: ConnectionContext,
-    request: Extract<ChangeRequest, { op: 'send' }>,
-    numbering: Numbering | null,
-  ): Promise<Reply> {
-    const { to, text, replyTo = null, receipt: wantsReceipt = false } = request;
-    const fault = addressFault(to);
-    if (fault !== null) return refused(fault);
-    if (Buffer.byteLength(text) > limits.messageBytes) return refused('TOO_LONG');
-    const body = { kind: 'text', text } as const;
-    return this.#propose(context, { kind: 'send', to, body, replyTo, wantsReceipt }, numbering);
   }
 
   #propose(context: ConnectionContext, command: Command, numbering: Numbering | null): Promise<Reply> {
@@ -320,6 +314,7 @@ export class Service {
   }
 
   async #readOwn(account: number, request: Extract<ReadRequest, { op: OwnRead }>): Promise<Success> {
+    const { view, store } = this.#options;
     switch (request.op) {
       case 'members':
         return { op: 'members', members: this.#reads.members(account, request) };
@@ -341,6 +336,16 @@ export class Service {
         return { op: 'hooks', hooks: this.hooks.list(account) };
       case 'history':
         return { op: 'history', messages: await this.history.read(account, request) };
+      case 'people':
+        return { op: 'people', people: readPeople(view, request) };
+      case 'picture':
+        return { op: 'picture', ...(await readPicture(view, store, request.user)) };
+      case 'pins':
+        return { op: 'pins', messages: await this.#threads.pins(account, request.conversation) };
+      case 'thread':
+        return { op: 'thread', messages: await this.#threads.thread(account, request) };
+      case 'threads':
+        return { op: 'threads', threads: await this.#threads.followed(account, request.limit) };
       case 'find':
         return await this.#search.find(account, request);
       default:

@@ -7,17 +7,20 @@ import {
   closed,
   flag,
   httpNamePage,
+  mark,
   namePage,
   nullable,
   password,
+  reason,
   staleness,
   text,
   time,
   userName,
+  withReason,
 } from './schemas.ts';
 
 const groupName = Type.String({ minLength: 1, maxLength: limits.groupNameMaxChars });
-const group = { group: groupName };
+export const group = { group: groupName };
 const optionalPassword = Type.Optional(password);
 const days = Type.Integer({
   minimum: 0,
@@ -25,7 +28,7 @@ const days = Type.Integer({
   description: 'Messages are kept for so long, 0: for ever; left out: as the configuration says.',
 });
 /** `group` as it is spelt, or as it is called since. */
-const answer = { group: text, conversation: Type.String({ description: 'Its id.' }) };
+export const answer = { group: text, conversation: Type.String({ description: 'Its id.' }) };
 const scope = 'manage-groups';
 const tag = 'groups';
 const unknown = ['UNKNOWN_GROUP', 'NOT_A_MEMBER'] as const;
@@ -33,14 +36,14 @@ const unknown = ['UNKNOWN_GROUP', 'NOT_A_MEMBER'] as const;
 export const groupChanges = {
   'create-group': {
     scope,
-    fields: { ...group, password: optionalPassword },
+    fields: { ...group, password: optionalPassword, private: Type.Optional(flag) },
     answer,
     isExclusive: true,
     http: {
       route: 'POST /groups',
       operationId: 'createGroup',
       tag,
-      summary: 'Make a group: open, or with a password.',
+      summary: 'Make a group: open, with a password, or private.',
       status: 201,
       errors: ['BAD_GROUP_NAME', 'GROUP_TAKEN', 'TOO_MANY_GROUPS', 'TOO_LONG'],
     },
@@ -72,12 +75,15 @@ export const groupChanges = {
   },
   'leave-group': change({
     scope,
-    fields: group,
+    fields: { ...group, reason },
+    lineFields: ['reason'],
     answer,
-    command: ({ group: name }) => nameFault(name) ?? { kind: 'leave-group', name },
+    command: ({ group: name, reason: why }) =>
+      nameFault(name) ?? withReason({ kind: 'leave-group', name }, why),
     http: {
       route: 'POST /groups/:group/leave',
       operationId: 'leaveGroup',
+      without: ['reason'],
       tag,
       summary: 'Leave a group.',
       errors: unknown,
@@ -92,13 +98,15 @@ export const groupChanges = {
   }),
   'rename-group': change({
     scope,
-    fields: { ...group, name: groupName },
+    fields: { ...group, name: groupName, reason },
+    lineFields: ['reason'],
     answer,
-    command: ({ group: name, name: newName }) =>
-      nameFault(name) ?? nameFault(newName) ?? { kind: 'rename-group', name, newName },
+    command: ({ group: name, name: newName, reason: why }) =>
+      nameFault(name) ?? nameFault(newName) ?? withReason({ kind: 'rename-group', name, newName }, why),
     http: {
       ...ofOwner('PATCH /groups/:group', ['BAD_GROUP_NAME', 'GROUP_TAKEN']),
       operationId: 'renameGroup',
+      without: ['reason'],
       summary: 'Rename a group, as its owner.',
     },
   }),
@@ -151,20 +159,22 @@ export const groupChanges = {
         'TOO_MANY_GROUPS',
       ]),
       operationId: 'addMember',
-      summary: 'Add somebody to a group, as its owner or an administrator.',
+      summary: 'Add somebody to a group, as its owner, a moderator or an administrator.',
       status: 204,
     },
   }),
   'remove-member': change({
     scope,
-    fields: { ...group, user: userName },
+    fields: { ...group, user: userName, reason },
+    lineFields: ['reason'],
     answer,
-    command: ({ group: name, user: member }) =>
-      nameFault(name) ?? userFault(member) ?? { kind: 'remove-member', name, member },
+    command: ({ group: name, user: member, reason: why }) =>
+      nameFault(name) ?? userFault(member) ?? withReason({ kind: 'remove-member', name, member }, why),
     http: {
       ...ofOwner('DELETE /groups/:group/members/:user', ['UNKNOWN_USER']),
       operationId: 'removeMember',
-      summary: 'Put somebody out of a group, as its owner.',
+      without: ['reason'],
+      summary: 'Put somebody out of a group, as its owner or a moderator.',
       status: 204,
     },
   }),
@@ -197,7 +207,10 @@ function ageOf(keptDays: number | undefined): number | null {
   return keptDays === undefined ? null : Math.min(keptDays, limits.keepDays) * dayMs;
 }
 
-function ofOwner<const Route extends HttpRoute['route']>(route: Route, errors: readonly ErrorCode[] = []) {
+export function ofOwner<const Route extends HttpRoute['route']>(
+  route: Route,
+  errors: readonly ErrorCode[] = [],
+) {
   return { route, tag, errors: [...unknown, ...errors] } as const;
 }
 
@@ -225,9 +238,14 @@ const groupEntry = closed({
   /** Of its own, on every node. */
   port: Type.Optional(Type.Integer()),
   keepDays: Type.Optional(days),
+  private: mark,
+  /** A conversation of several people, with a generated name. */
+  unnamed: mark,
+  topic: Type.Optional(text),
+  description: Type.Optional(text),
   createdMs: nullable(time),
 });
-const member = closed({ name: text, online: Type.Boolean(), owner: Type.Boolean() });
+const member = closed({ name: text, online: Type.Boolean(), owner: Type.Boolean(), moderator: mark });
 
 export const groupReads = {
   groups: {

@@ -7,19 +7,32 @@ import {
   closed,
   flag,
   hash,
+  mark,
   natural,
   nullable,
+  oneOf,
+  reason,
   sequence,
   staleness,
   text,
   time,
   userName,
+  withReason,
 } from './schemas.ts';
 
 const tag = 'conversations';
 const messageText = Type.String({ description: `At most ${limits.messageBytes} bytes of UTF-8.` });
 const replyTo = Type.Optional(sequence);
-const unknown = ['UNKNOWN_USER', 'UNKNOWN_GROUP', 'NOT_A_MEMBER'] as const;
+const thread = Type.Optional(
+  Type.Integer({
+    minimum: 1,
+    description: 'Sequence of the root of its thread, which is also its `replyTo`.',
+  }),
+);
+const manner = Type.Optional(
+  oneOf(['notice', 'action'], 'Bots do not answer a notice; an action reads `* ann waves`.'),
+);
+export const unknown = ['UNKNOWN_USER', 'UNKNOWN_GROUP', 'NOT_A_MEMBER'] as const;
 
 const reactions = Type.Array(closed({ reaction: text, users: Type.Array(text) }));
 
@@ -52,6 +65,15 @@ export const message = closed({
   deleted: Type.Optional(Type.Literal(true)),
   reactions: Type.Optional(reactions),
   revision: Type.Optional(Type.Integer({ description: 'Of its newest amendment.' })),
+  manner,
+  pinned: mark,
+  thread,
+  replies: Type.Optional(
+    closed(
+      { count: Type.Integer(), last: sequence, lastMs: time, users: Type.Array(text) },
+      { description: 'Of the root of a thread, with the first five who replied.' },
+    ),
+  ),
 });
 
 /** Where a message was put. */
@@ -100,7 +122,7 @@ const amendedEntry = Type.Unsafe<AmendedEntry>(
   }),
 );
 
-const amendable = { conversation: text, sequence };
+export const amendable = { conversation: text, sequence };
 const reaction = Type.String({
   minLength: 1,
   maxLength: limits.reactionBytes,
@@ -114,6 +136,8 @@ export const messageChanges = {
       to: text,
       text: messageText,
       replyTo,
+      thread,
+      manner,
       receipt: Type.Optional(
         Type.Boolean({ description: 'Of a direct message: tell, when it is delivered.' }),
       ),
@@ -122,7 +146,7 @@ export const messageChanges = {
     /** Native sessions are told of every delivery by an event. */
     lineFields: ['receipt'],
     http: {
-      ...toConversation('messages', ['TOO_LONG', 'UNKNOWN_MESSAGE', 'TOO_MANY_PENDING']),
+      ...toConversation('messages', ['TOO_LONG', 'UNKNOWN_MESSAGE', 'TOO_MANY_PENDING', 'LIMIT_REACHED']),
       operationId: 'sendMessage',
       summary: 'Say something.',
       description: 'The answer comes when a majority of the nodes holds the message.',
@@ -139,6 +163,7 @@ export const messageChanges = {
       bytes: natural,
       manifest: hash,
       replyTo,
+      thread,
     },
     answer: sent,
     http: {
@@ -147,6 +172,7 @@ export const messageChanges = {
         'UPLOAD_INCOMPLETE',
         'UNKNOWN_MESSAGE',
         'QUOTA_EXCEEDED',
+        'LIMIT_REACHED',
       ]),
       operationId: 'sendFile',
       summary: 'Send a file that was uploaded.',
@@ -169,14 +195,16 @@ export const messageChanges = {
   }),
   'delete-message': amendment({
     scope: 'send',
-    fields: amendable,
+    fields: { ...amendable, reason },
+    lineFields: ['reason'],
     answer: amended,
     isExclusive: true,
-    amend: (_request, deleted) => ({ kind: 'delete-message', message: deleted }),
+    amend: (request, deleted) => withReason({ kind: 'delete-message', message: deleted }, request.reason),
     http: {
       ...ofMessage('DELETE', ''),
       operationId: 'deleteMessage',
-      summary: 'Delete a message of one’s own, or any in a group that one owns.',
+      without: ['reason'],
+      summary: 'Delete a message of one’s own, or any in a group that one owns or moderates.',
     },
   }),
   react: amendment({
@@ -216,7 +244,7 @@ function toConversation<const Kind extends string>(kind: Kind, errors: readonly 
   } as const;
 }
 
-function ofMessage<const Method extends 'PATCH' | 'PUT' | 'DELETE', const Rest extends string>(
+export function ofMessage<const Method extends 'GET' | 'PATCH' | 'PUT' | 'DELETE', const Rest extends string>(
   method: Method,
   rest: Rest,
   errors: readonly ErrorCode[] = [],
@@ -228,6 +256,23 @@ function ofMessage<const Method extends 'PATCH' | 'PUT' | 'DELETE', const Rest e
   } as const satisfies Partial<HttpRoute>;
 }
 
+export const preferences = closed({
+  notify: oneOf(
+    ['default', 'all', 'mentions', 'none'],
+    '`default`: all in direct and unnamed conversations, else mentions and followed threads.',
+  ),
+  favourite: flag,
+  section: Type.String({
+    maxLength: limits.displayNameChars,
+    description: 'Heading in the list; empty: none.',
+  }),
+  hiddenAt: Type.Integer({ minimum: 0, description: 'Hidden until the conversation reaches this sequence.' }),
+  unreadFrom: Type.Integer({
+    minimum: 0,
+    description: 'Marked unread from this sequence on; 0: not marked.',
+  }),
+});
+
 const conversation = closed({
   conversation: Type.String({ description: 'Its id.' }),
   kind: Type.Union([Type.Literal('direct'), Type.Literal('group'), Type.Literal('lobby')]),
@@ -237,8 +282,10 @@ const conversation = closed({
   lastIndex: Type.Integer(),
   delivered: upTo('delivered'),
   read: upTo('read'),
-  /** Messages behind the last one read or written by oneself. */
+  /** Messages behind the last one read or written by oneself, without replies in threads. */
   unread: Type.Integer(),
+  people: Type.Optional(Type.Array(text, { description: 'The others in an unnamed conversation.' })),
+  preferences: Type.Optional(preferences),
   /** Null where nobody else is, and in a group of more than a hundred. */
   others: nullable(
     closed({ delivered: upTo('all others have got it'), read: upTo('all others have read it') }),

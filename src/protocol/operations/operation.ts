@@ -46,6 +46,8 @@ export interface HttpRoute {
   readonly repeatable?: false;
   /** Fields that are declared more narrowly over HTTP. */
   readonly fields?: TProperties;
+  /** Fields that the route does not take. */
+  readonly without?: readonly string[];
   /** Fields whose value the route implies. */
   readonly implied?: Readonly<Record<string, boolean>>;
 }

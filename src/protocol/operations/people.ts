@@ -1,11 +1,91 @@
 import { Type } from '@sinclair/typebox';
-import type { Operation } from './operation.ts';
-import { closed, flag, staleness, text, time } from './schemas.ts';
+import { limits } from '../../base/limits.ts';
+import { type Change, change, type Operation } from './operation.ts';
+import { closed, flag, httpNamePage, namePage, staleness, text, time, userName } from './schemas.ts';
 
 const user = closed({ name: text, online: Type.Boolean() });
 const users = { users: Type.Array(user) };
 
+const quietUntilMs = Type.Optional(
+  Type.Integer({
+    minimum: 0,
+    maximum: Number.MAX_SAFE_INTEGER,
+    description: 'Time at which "do not disturb" ends.',
+  }),
+);
+const picture = Type.String({
+  description: `PNG, JPEG or WebP in base64, at most ${limits.pictureChars} characters; empty: none.`,
+});
+const person = closed({
+  name: text,
+  displayName: Type.Optional(text),
+  statusText: Type.Optional(text),
+  statusEmoji: Type.Optional(text),
+  quietUntilMs,
+  picture: Type.Optional(Type.Integer({ description: 'Changes with the picture.' })),
+});
+
+export const peopleChanges = {
+  'set-status': change({
+    scope: 'send',
+    fields: {
+      text: Type.Optional(Type.String({ maxLength: limits.statusChars })),
+      emoji: Type.Optional(text),
+      quietUntilMs,
+    },
+    answer: {},
+    command: (request) => ({ ...request, kind: 'set-status' }),
+    http: {
+      route: 'PATCH /account/status',
+      operationId: 'setStatus',
+      tag: 'people',
+      summary: 'Set one’s status. An empty text, or 0, removes that part.',
+      status: 204,
+      errors: ['TOO_LONG'],
+    },
+  }),
+  'set-picture': change({
+    scope: 'login',
+    fields: { picture },
+    answer: {},
+    command: (request) => ({ ...request, kind: 'set-picture' }),
+    http: {
+      route: 'PUT /account/picture',
+      operationId: 'setPicture',
+      tag: 'people',
+      summary: 'Set or remove one’s picture.',
+      status: 204,
+      errors: ['BAD_PICTURE'],
+    },
+  }),
+} as const satisfies Record<string, Change>;
+
 export const peopleReads = {
+  people: {
+    scope: 'read',
+    fields: { user: Type.Optional(userName), ...namePage, ...staleness },
+    answer: { people: Type.Array(person) },
+    http: {
+      route: 'GET /people',
+      operationId: 'people',
+      tag: 'people',
+      summary: 'Display names and statuses of all users by name, or of one.',
+      errors: ['UNKNOWN_USER'],
+      fields: httpNamePage,
+    },
+  },
+  picture: {
+    scope: 'read',
+    fields: { user: userName, ...staleness },
+    answer: { type: text, picture },
+    http: {
+      route: 'GET /people/:user/picture',
+      operationId: 'picture',
+      tag: 'people',
+      summary: 'The picture of a user, with its media type.',
+      errors: ['UNKNOWN_USER'],
+    },
+  },
   users: { scope: 'read', fields: staleness, answer: users },
   search: { scope: 'read', fields: { pattern: text, ...staleness }, answer: users },
   online: {

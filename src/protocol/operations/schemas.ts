@@ -51,3 +51,21 @@ export const httpNamePage = {
     Type.String({ maxLength: limits.emailChars, description: 'The last name of the page before.' }),
   ),
 };
+
+/** Absent instead of false. */
+export const mark = Type.Optional(Type.Literal(true));
+
+export function oneOf<const Value extends string>(values: readonly Value[], description: string) {
+  return Type.Unsafe<Value>(Type.String({ enum: values, description }));
+}
+
+export const reason = Type.Optional(Type.String({ maxLength: limits.reasonChars }));
+
+/** The command with the reason of its request, if that has one. */
+export function withReason<const Made extends object>(
+  command: Made,
+  given = '',
+): (Made & { readonly reason?: string }) | 'TOO_LONG' {
+  if (given.length > limits.reasonChars) return 'TOO_LONG';
+  return given === '' ? command : { ...command, reason: given };
+}

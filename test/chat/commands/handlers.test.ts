@@ -2,11 +2,26 @@ import t from 'tap';
 import { limits } from '../../../src/base/limits.ts';
 import { numbering, said, sessionId, textTo, World } from '../support/world.ts';
 
-t.test('register: names are ASCII letters and digits, 2 to 20', async (t) => {
+t.test('register: names are ASCII letters, digits and inner punctuation, 2 to 32', async (t) => {
   const world = new World();
   const register = (name: string) => said(world.raw({ kind: 'register', name, passwordHash: 'h' }));
-  for (const name of ['ab', 'Zed9', 'a'.repeat(20)]) t.equal(register(name), 'registered', name);
-  for (const name of ['a', 'a'.repeat(21), '', 'a b', 'a|b', 'ä1', 'еvan', 'a\u0000', 'a\n', '__proto__']) {
+  for (const name of ['ab', 'Zed9', 'a'.repeat(32), 'eli.k', 'a-b_c'])
+    t.equal(register(name), 'registered', name);
+  for (const name of [
+    'a',
+    'a'.repeat(33),
+    '.ann',
+    'ann_',
+    'User-0123abcd',
+    '',
+    'a b',
+    'a|b',
+    'ä1',
+    'еvan',
+    'a\u0000',
+    'a\n',
+    '__proto__',
+  ]) {
     t.equal(register(name), 'BAD_NAME', JSON.stringify(name));
   }
 });

@@ -75,6 +75,7 @@ export class World {
         advanced: ignore,
         receipt: ignore,
         group: ignore,
+        changed: () => undefined,
         accountDeleted: ignore,
         reset: ignore,
       });

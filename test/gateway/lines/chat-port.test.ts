@@ -30,7 +30,7 @@ t.test('pipe: an empty cluster has no users', async (t) => {
 
 t.test('pipe: answers registration with the exact reply lines', async (t) => {
   const client = await LineClient.open(one.chatPort);
-  const badName = 'Username must be alphanumeric and 2-20 characters!';
+  const badName = 'Username must be 2 to 32 letters, digits, dots, hyphens or underscores!';
   t.same(await client.exchange('1|bob|pw'), ['New account created! User ID: bob. Please log in.']);
   t.same(await client.exchange('1|bob|other'), ['Account bob already exists!']);
   t.same(await client.exchange('1|BOB|other'), ['Account BOB already exists!']);

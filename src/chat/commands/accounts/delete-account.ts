@@ -42,7 +42,11 @@ export function removeAccount(context: Context): void {
   for (const conversation of own) {
     if (conversation.kind === 'group') endMembership(context, conversation, actor, 'deleted');
     else tables.senders.forgetConversation(conversation.id);
+    tables.preferences.remove(actor.id, conversation.id);
   }
+  tables.preferences.remove(actor.id, tables.conversations.lobby.id);
+  tables.threads.removeFollower(actor.id);
+  tables.profiles.remove(actor.id);
   tables.hooks.removeOf(actor.id);
   tables.conversations.leaveDirect(actor.id);
   tables.senders.remove(actor.id);

@@ -1,5 +1,6 @@
 import { limits } from '../../../base/limits.ts';
 import { omitFromFingerprint, optionalLiteral, text } from '../../codecs/fields.ts';
+import { formatOfName } from '../../names/names.ts';
 import { isUuid } from '../../names/uuid.ts';
 import { command } from '../command.ts';
 import { accept, reject } from '../context.ts';
@@ -12,7 +13,7 @@ import { createAccount, nameError } from './new-account.ts';
 export const enterGuest = command({
   kind: 'enter-guest',
   tag: 64,
-  since: 2,
+  since: ({ name }) => Math.max(2, formatOfName(name)),
   by: 'anybody',
   opensSession: true,
   fields: {
@@ -24,7 +25,7 @@ export const enterGuest = command({
     const { actor, entry, session, tables } = context;
     const { name, uuid } = command;
     if (actor !== null) return reject('ALREADY_LOGGED_IN');
-    const error = nameError(tables.accounts, name, command.names);
+    const error = nameError(context, name, command.names);
     if (error !== null) return reject(error);
     if (!isUuid(uuid)) return reject('BAD_REQUEST');
     if (tables.leases.size >= limits.guests) return reject('LIMIT_REACHED');

@@ -1,6 +1,5 @@
 /** Creates accounts, for the commands that register them. */
-import type { Accounts } from '../../accounts/accounts.ts';
-import { isName, isPreparedName } from '../../names/names.ts';
+import { formatOfName, isName, isPreparedName } from '../../names/names.ts';
 import type { Account, RejectionCode } from '../../vocabulary/types.ts';
 import type { Context } from '../context.ts';
 
@@ -8,8 +7,13 @@ import type { Context } from '../context.ts';
 export const firstCredential = 1;
 
 /** Why the name cannot be registered; null if it can. */
-export function nameError(accounts: Accounts, name: string, names?: 'unicode'): RejectionCode | null {
+export function nameError(
+  { entry: { format }, tables: { accounts } }: Context,
+  name: string,
+  names?: 'unicode',
+): RejectionCode | null {
   if (!isName(name) && !(names === 'unicode' && isPreparedName(name))) return 'BAD_NAME';
+  if (formatOfName(name) > format) return 'BAD_NAME';
   if (accounts.byName(name) !== undefined) return 'NAME_TAKEN';
   return accounts.isConfusable(name) ? 'NAME_CONFUSABLE' : null;
 }

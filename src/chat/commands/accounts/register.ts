@@ -1,5 +1,6 @@
 import { limits } from '../../../base/limits.ts';
 import { omitFromFingerprint, optionalLiteral, optionalText, shown, text } from '../../codecs/fields.ts';
+import { formatOfName } from '../../names/names.ts';
 import { isDisplayName, isEmail } from '../../names/profile-fields.ts';
 import { derivedUuid, isUuid } from '../../names/uuid.ts';
 import type { Account } from '../../vocabulary/types.ts';
@@ -11,6 +12,7 @@ import { createAccount, nameError } from './new-account.ts';
 export const register = command({
   kind: 'register',
   tag: 60,
+  since: ({ name }) => formatOfName(name),
   by: 'anybody',
   opensSession: true,
   shorter: [{ tag: 1, fields: ['name', 'passwordHash'] }],
@@ -35,7 +37,7 @@ export const register = command({
     const { accounts } = context.tables;
     const { name, passwordHash, displayName = null, email = null } = command;
     if (context.actor !== null) return reject('ALREADY_LOGGED_IN');
-    const error = nameError(accounts, name, command.names);
+    const error = nameError(context, name, command.names);
     if (error !== null) return reject(error);
     if (passwordHash.length > limits.passwordHashChars) return reject('BAD_REQUEST');
     if (displayName !== null && !isDisplayName(displayName)) return reject('BAD_DISPLAY_NAME');

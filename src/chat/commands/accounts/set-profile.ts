@@ -17,6 +17,9 @@ export const setProfile = command({
     const holder = email === null ? undefined : tables.accounts.byEmail(email);
     if (holder !== undefined && holder.id !== actor.id) return reject('EMAIL_TAKEN');
     tables.accounts.replace({ ...actor, displayName, email });
+    if (displayName !== actor.displayName) {
+      context.emit({ kind: 'changed', change: { what: 'person', account: actor.id } });
+    }
     return accept({ kind: 'profile-set' });
   },
 });

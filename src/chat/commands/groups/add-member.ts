@@ -4,9 +4,9 @@ import type { Group } from '../../conversations/conversation.ts';
 import type { Account, Result } from '../../vocabulary/types.ts';
 import { command } from '../command.ts';
 import { accept, type Context, reject } from '../context.ts';
-import { joinError, ownedGroup } from './group-rights.ts';
+import { joinError, moderatedGroup } from './group-rights.ts';
 
-/** For the owner of the group, and for administrators. The member needs no password. */
+/** For the owner and moderators, and for administrators who see the group. The member needs no password. */
 export const addMember = command({
   kind: 'add-member',
   tag: 123,
@@ -17,8 +17,8 @@ export const addMember = command({
     const { actor, tables } = context;
     const isAdministrator = tables.administrators.has(actor.id);
     const group = isAdministrator
-      ? (tables.conversations.groups.byName(name) ?? 'UNKNOWN_GROUP')
-      : ownedGroup(context, name);
+      ? (tables.conversations.groups.visibleTo(actor.id, name) ?? 'UNKNOWN_GROUP')
+      : moderatedGroup(context, name);
     if (typeof group === 'string') return reject(group);
     return admit(context, group, tables.accounts.byName(memberName));
   },
@@ -33,17 +33,17 @@ export const admitMember = command({
   fields: { name: text, account: integer },
   apply(context, { name, account }) {
     const { tables } = context;
-    const group = tables.conversations.groups.byName(name);
+    const group = tables.conversations.groups.visibleTo(null, name);
     return group === undefined
       ? reject('UNKNOWN_GROUP')
       : admit(context, group, tables.accounts.byId(account));
   },
 });
 
-function admit(context: Context, group: Group, member: Account | undefined): Result {
+export function admit(context: Context, group: Group, member: Account | undefined): Result {
   const { entry, tables } = context;
   if (member === undefined) return reject('UNKNOWN_USER');
-  if (member.kind === 'guest') return reject('DENIED');
+  if (member.kind === 'guest' || group.visibility === 'unnamed') return reject('DENIED');
   if (group.includes(member.id)) return reject('ALREADY_MEMBER');
   const error = group.memberCount >= limits.groupMembers ? 'GROUP_FULL' : joinError(tables, member);
   if (error !== null) return reject(error);

@@ -1,9 +1,8 @@
-import { limits } from '../../../base/limits.ts';
 import { integer, record, text } from '../../codecs/fields.ts';
 import { command } from '../command.ts';
 import { accept, reject } from '../context.ts';
 import { makeGroup } from './create-group.ts';
-import { nameError } from './group-rights.ts';
+import { hasMostGroups, nameError } from './group-rights.ts';
 
 /** Maximum length of a DNS name. */
 const maxHostChars = 253;
@@ -27,7 +26,7 @@ export const announceGroup = command({
     if (error !== null) return reject(error);
     const isAddress = /^[\x21-\x7e]+$/.test(address.host) && address.port >= 1 && address.port <= 65_535;
     if (!isAddress || address.host.length > maxHostChars) return reject('BAD_REQUEST');
-    if (conversations.groups.size >= limits.groups) return reject('TOO_MANY_GROUPS');
+    if (hasMostGroups(context)) return reject('TOO_MANY_GROUPS');
     const group = makeGroup(context, name, null, null, address);
     return accept({ kind: 'group-announced', group: group.id, name: group.name });
   },

@@ -1,25 +1,26 @@
-import { limits } from '../../../base/limits.ts';
-import { text } from '../../codecs/fields.ts';
+import { oneOf, optional, text } from '../../codecs/fields.ts';
 import type { Group } from '../../conversations/conversation.ts';
-import type { GroupAddress } from '../../vocabulary/group-types.ts';
+import type { GroupAddress, Visibility } from '../../vocabulary/group-types.ts';
 import type { Account, ConversationId } from '../../vocabulary/types.ts';
 import { command } from '../command.ts';
 import { accept, type Context, reject } from '../context.ts';
-import { groupPassword, hashError, joinError, nameError } from './group-rights.ts';
+import { groupPassword, hashError, hasMostGroups, joinError, nameError } from './group-rights.ts';
 
 /** The creator owns the group and is its first member. */
 export const createGroup = command({
   kind: 'create-group',
-  tag: 10,
+  tag: 144,
+  since: ({ visibility }) => (visibility === undefined ? 1 : 5),
   by: 'account',
-  fields: { name: text, passwordHash: groupPassword },
+  shorter: [{ tag: 10, fields: ['name', 'passwordHash'] }],
+  fields: { name: text, passwordHash: groupPassword, visibility: optional('visibility', oneOf('private')) },
   apply(context, command) {
     const { actor, tables } = context;
     const error =
       nameError(tables, command.name) ?? hashError(command.passwordHash) ?? joinError(tables, actor);
     if (error !== null) return reject(error);
-    if (tables.conversations.groups.size >= limits.groups) return reject('TOO_MANY_GROUPS');
-    const group = makeGroup(context, command.name, actor, command.passwordHash, null);
+    if (hasMostGroups(context)) return reject('TOO_MANY_GROUPS');
+    const group = makeGroup(context, command.name, actor, command.passwordHash, null, command.visibility);
     return accept({ kind: 'group-created', group: group.id, name: group.name });
   },
 });
@@ -31,6 +32,7 @@ export function makeGroup(
   owner: Account | null,
   passwordHash: string | null,
   address: GroupAddress | null,
+  visibility: Visibility = 'public',
 ): Group {
   const { tables, entry } = context;
   const id: ConversationId = `g:${entry.index}`;
@@ -43,6 +45,7 @@ export function makeGroup(
     createdMs: entry.wallMs,
     address,
     alias: null,
+    visibility,
     listenerPort: null,
     lastSequence: 0,
     lastIndex: 0,

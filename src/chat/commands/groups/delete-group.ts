@@ -15,6 +15,7 @@ export const deleteGroup = command({
     const { id, name } = group;
     const members = new Set(group.members());
     context.tables.conversations.removeGroup(group);
+    for (const member of members) context.tables.preferences.remove(member, id);
     context.tables.hooks.removeIn(id);
     context.emit({ kind: 'group-deleted', group: id, name, members });
     return accept({ kind: 'group-deleted', group: id, name });

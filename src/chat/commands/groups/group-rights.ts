@@ -5,6 +5,8 @@ import { limits } from '../../../base/limits.ts';
 import { type Field, textOrNull } from '../../codecs/fields.ts';
 import type { Group } from '../../conversations/conversation.ts';
 import { foldName, isGroupName } from '../../names/names.ts';
+import type { GroupField } from '../../vocabulary/change-types.ts';
+import type { Attribution } from '../../vocabulary/group-types.ts';
 import type { Account, RejectionCode } from '../../vocabulary/types.ts';
 import type { Context, Tables } from '../context.ts';
 
@@ -30,33 +32,65 @@ export function hashError(passwordHash: string | null): RejectionCode | null {
 
 /** Why the account cannot join another group; null if it can. */
 export function joinError(tables: Tables, account: Account): RejectionCode | null {
-  const groups = tables.conversations.of(account.id).filter(({ kind }) => kind === 'group').length;
+  const groups = tables.conversations
+    .of(account.id)
+    .filter((each) => each.kind === 'group' && each.visibility !== 'unnamed').length;
   return groups >= limits.groupsPerAccount ? 'TOO_MANY_GROUPS' : null;
 }
 
-/** The group, if the actor owns it. Reveals to non-members only that the group exists. */
-export function ownedGroup({ tables, actor }: Context, name: string): Group | RejectionCode {
+export function hasMostGroups({ entry, tables }: Context): boolean {
+  return tables.conversations.groups.size >= (entry.format < 5 ? 10_000 : limits.groups);
+}
+
+/** The group, if the actor is a member. Reveals to others only that a public group exists. */
+export function joinedGroup({ tables, actor }: Context, name: string): Group | RejectionCode {
   if (actor === null) return 'AUTH_REQUIRED';
-  const group = tables.conversations.groups.byName(name);
+  const group = tables.conversations.groups.visibleTo(actor.id, name);
   if (group === undefined) return 'UNKNOWN_GROUP';
-  if (!group.includes(actor.id)) return 'NOT_A_MEMBER';
-  return group.owner === actor.id ? group : 'DENIED';
+  return group.includes(actor.id) ? group : 'NOT_A_MEMBER';
+}
+
+export function ownedGroup(context: Context, name: string): Group | RejectionCode {
+  const group = joinedGroup(context, name);
+  return typeof group === 'string' || group.owner === context.actor?.id ? group : 'DENIED';
+}
+
+export function moderatedGroup(context: Context<Account>, name: string): Group | RejectionCode {
+  const group = joinedGroup(context, name);
+  return typeof group === 'string' || moderates(context.tables, group, context.actor) ? group : 'DENIED';
+}
+
+/** True for the owner too. */
+export function moderates(tables: Tables, group: Group, { id }: Account): boolean {
+  return group.owner === id || tables.details.of(group.id).moderators.includes(id);
+}
+
+export function announceChange({ actor, emit }: Context<Account>, group: Group, field: GroupField): void {
+  emit({
+    kind: 'changed',
+    change: { what: 'group', conversation: group.id, group: group.name, field, by: actor.id },
+  });
 }
 
 /**
- * Removes a member. An owner's group passes to the member who joined first. A group without members is deleted, unless another server hosts
- * it or it has a port.
+ * Removes a member. An owner's group passes to its first moderator, else to the member who joined first. A group without members is
+ * deleted, unless another server hosts it or it has a port.
  */
 export function endMembership(
   context: Context,
   group: Group,
   member: Account,
   reason: 'left' | 'removed' | 'deleted',
+  attribution: Attribution = {},
 ): void {
-  const { conversations, hooks } = context.tables;
+  const { conversations, details, hooks, preferences } = context.tables;
   const { id, name } = group;
   const members = new Set([member.id]);
   conversations.leave(group, member.id);
+  preferences.remove(member.id, id);
+  details.removeModerator(id, member.id);
+  // A removed member must not come back through a link that it knows.
+  if (reason === 'removed') details.revokeLinks(id);
   context.emit({
     kind: 'member-left',
     group: id,
@@ -64,6 +98,7 @@ export function endMembership(
     account: member.id,
     accountName: member.name,
     reason,
+    ...attribution,
   });
   if (group.memberCount === 0) {
     hooks.removeIn(id);
@@ -72,17 +107,18 @@ export function endMembership(
     context.emit({ kind: 'group-deleted', group: id, name, members });
     return;
   }
-  if (group.owner === member.id) transferToOldestMember(context, group);
+  if (group.owner === member.id) passOwnership(context, group);
   // A removed member must not keep posting through a webhook whose secret it knows.
   const isKept = context.entry.format >= 3 && reason !== 'removed' && group.owner !== null;
   if (isKept) hooks.transfer(id, member.id, group.owner);
   else hooks.removeIn(id, member.id);
 }
 
-function transferToOldestMember(context: Context, group: Group): void {
-  const { conversations, accounts } = context.tables;
+function passOwnership(context: Context, group: Group): void {
+  const { conversations, accounts, details } = context.tables;
   const [longest] = group.members();
-  const owner = longest === undefined ? undefined : accounts.byId(longest);
+  const [successor = longest] = details.of(group.id).moderators;
+  const owner = successor === undefined ? undefined : accounts.byId(successor);
   if (owner === undefined) return;
   conversations.changeGroup(group, (changed) => changed.setOwner(owner.id));
   context.emit({

@@ -46,7 +46,7 @@ export const joinGroup = command({
   apply(context, command) {
     const { actor, tables } = context;
     if (foldName(command.name) === lobbyName) return reject('ALREADY_MEMBER');
-    const group = tables.conversations.groups.byName(command.name);
+    const group = tables.conversations.groups.visibleTo(actor.id, command.name);
     if (group === undefined) {
       // The group was deleted since. A new one might lack the password that the user entered.
       if (!command.create || command.seen !== null) return reject('UNKNOWN_GROUP');

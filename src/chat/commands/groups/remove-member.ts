@@ -1,23 +1,27 @@
 import { text } from '../../codecs/fields.ts';
 import { command } from '../command.ts';
 import { accept, reject } from '../context.ts';
-import { endMembership, ownedGroup } from './group-rights.ts';
+import { commentOf, reason, sinceReason } from '../reason.ts';
+import { endMembership, moderatedGroup, moderates } from './group-rights.ts';
 
-/** For the owner, who cannot be removed. */
+/** For the owner, who cannot be removed, and for moderators, who cannot remove each other. */
 export const removeMember = command({
   kind: 'remove-member',
-  tag: 16,
+  tag: 141,
+  since: sinceReason(1),
   by: 'account',
-  fields: { name: text, member: text },
+  shorter: [{ tag: 16, fields: ['name', 'member'] }],
+  fields: { name: text, member: text, reason },
   apply(context, command) {
-    const { accounts } = context.tables;
-    const group = ownedGroup(context, command.name);
+    const { actor, tables } = context;
+    const group = moderatedGroup(context, command.name);
     if (typeof group === 'string') return reject(group);
-    const member = accounts.byName(command.member);
+    const member = tables.accounts.byName(command.member);
     if (member === undefined) return reject('UNKNOWN_USER');
     if (!group.includes(member.id)) return reject('NOT_A_MEMBER');
     if (member.id === group.owner) return reject('DENIED');
-    endMembership(context, group, member, 'removed');
+    if (actor.id !== group.owner && moderates(tables, group, member)) return reject('DENIED');
+    endMembership(context, group, member, 'removed', { byName: actor.name, ...commentOf(command) });
     return accept({ kind: 'member-removed', group: group.id, name: group.name });
   },
 });

@@ -12,7 +12,7 @@ export const setGroupListener = command({
   apply(context, { name, port }) {
     const { tables } = context;
     const { conversations } = tables;
-    const group = conversations.groups.byName(name);
+    const group = conversations.groups.visibleTo(null, name);
     if (group === undefined) return reject('UNKNOWN_GROUP');
     if (port !== null && (port < 1 || port > 65_535)) return reject('BAD_REQUEST');
     if (group.listenerPort !== port) {

@@ -1,7 +1,7 @@
 import { text } from '../../codecs/fields.ts';
 import { command } from '../command.ts';
 import { accept, reject } from '../context.ts';
-import { groupPassword, hashError, ownedGroup } from './group-rights.ts';
+import { announceChange, groupPassword, hashError, ownedGroup } from './group-rights.ts';
 
 /** Sets or removes the password. Members stay. */
 export const setGroupPassword = command({
@@ -15,6 +15,7 @@ export const setGroupPassword = command({
     const error = hashError(passwordHash);
     if (error !== null) return reject(error);
     context.tables.conversations.changeGroup(group, (changed) => changed.setPassword(passwordHash));
+    announceChange(context, group, 'password');
     return accept({ kind: 'group-changed', group: group.id, name: group.name });
   },
 });

@@ -5,7 +5,7 @@ import { exceedsBytes } from '../../codecs/bytes.ts';
 import { importedRecord } from '../../codecs/import-codec.ts';
 import { encodeMessage } from '../../codecs/message-codec.ts';
 import type { Conversation } from '../../conversations/conversation.ts';
-import { bearerName, foldName, isName, isPreparedName } from '../../names/names.ts';
+import { bearerName, foldName, formatOfName, isName, isPreparedName } from '../../names/names.ts';
 import { isDisplayName, isEmail } from '../../names/profile-fields.ts';
 import { isUuid } from '../../names/uuid.ts';
 import type { ImportedMembership, ImportRecord } from '../../vocabulary/import-types.ts';
@@ -14,7 +14,7 @@ import { firstCredential } from '../accounts/new-account.ts';
 import { command } from '../command.ts';
 import { accept, type Context, reject, type Tables } from '../context.ts';
 import { validationError } from '../files/send-file.ts';
-import { hashError, nameError } from '../groups/group-rights.ts';
+import { hashError, hasMostGroups, nameError } from '../groups/group-rights.ts';
 import { isReaction } from '../messages/react.ts';
 
 type RecordOf<Kind extends ImportRecord['kind']> = Extract<ImportRecord, { kind: Kind }>;
@@ -106,12 +106,12 @@ function importAccount(context: Context, record: RecordOf<'account'>): Result {
   return imported(id, null);
 }
 
-function accountError({ tables }: Context, record: RecordOf<'account'>): RejectionCode | null {
+function accountError({ entry, tables }: Context, record: RecordOf<'account'>): RejectionCode | null {
   const { accountKind, name, uuid, displayName, email, passwordHash } = record;
   const isValidName =
     accountKind === 'bearer'
       ? /^[0-9a-f]{64}$/.test(passwordHash) && name === bearerName(passwordHash)
-      : isName(name) || isPreparedName(name);
+      : (isName(name) || isPreparedName(name)) && formatOfName(name) <= entry.format;
   if (!isValidName) return 'BAD_NAME';
   if (passwordHash.length > limits.passwordHashChars || !isUuid(uuid)) return 'BAD_REQUEST';
   if (displayName !== null && !isDisplayName(displayName)) return 'BAD_DISPLAY_NAME';
@@ -120,7 +120,8 @@ function accountError({ tables }: Context, record: RecordOf<'account'>): Rejecti
 }
 
 /** A group with the same name and creation time is the same group. Its owner may join later. */
-function importGroup({ tables, entry }: Context, record: RecordOf<'group'>): Result {
+function importGroup(context: Context, record: RecordOf<'group'>): Result {
+  const { tables, entry } = context;
   const { name, owner, passwordHash, createdMs, address } = record;
   const { conversations, accounts } = tables;
   const known = conversations.groups.byName(name);
@@ -131,7 +132,7 @@ function importGroup({ tables, entry }: Context, record: RecordOf<'group'>): Res
   const error = nameError(tables, name) ?? hashError(passwordHash);
   if (error !== null) return reject(error);
   if (owner !== null && accounts.byId(owner) === undefined) return reject('UNKNOWN_USER');
-  if (conversations.groups.size >= limits.groups) return reject('TOO_MANY_GROUPS');
+  if (hasMostGroups(context)) return reject('TOO_MANY_GROUPS');
   const id = `g:${entry.index}`;
   const alias = freeAlias(tables, record);
   const data = { id, name, alias, owner, passwordHash, credential: 1, createdMs, address };

@@ -25,10 +25,11 @@ export function amend(
   message: MessageReference,
   actor: Account,
   change: AmendmentChange,
+  announced: { readonly comment?: string } = {},
 ): Result {
   const { tables, entry } = context;
   const amendment = tables.amendments.amend(message, actor.id, change, entry);
-  context.emit({ kind: 'amended', amendment });
+  context.emit({ kind: 'amended', amendment, ...announced });
   const { conversation, sequence, revision, index } = amendment;
   return accept({ kind: 'amended', conversation, sequence, revision, index });
 }

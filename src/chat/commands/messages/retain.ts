@@ -53,6 +53,8 @@ function cut(context: Context, conversation: Conversation, first: number, firstR
   tables.files.releaseBelow(id, first);
   if (first > firstSequence) {
     conversation.cutFront(first);
+    tables.details.unpin(id, 1, first - 1);
+    tables.threads.dropBelow(id, first);
     tables.conversations.trim(id, first);
     context.emit({ kind: 'trimmed', conversation: id, below: first });
   }

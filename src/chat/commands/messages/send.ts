@@ -1,11 +1,18 @@
 import { groupMark, groupNameIn, lobbyName } from '../../../base/addresses.ts';
 import { limits } from '../../../base/limits.ts';
 import { exceedsBytes } from '../../codecs/bytes.ts';
-import { readFlag } from '../../codecs/fields.ts';
+import { integer, list, omitFromFingerprint, readFlag, record } from '../../codecs/fields.ts';
 import { encodeMessage, fileDescription, readBody, writeBody } from '../../codecs/message-codec.ts';
 import type { Conversation } from '../../conversations/conversation.ts';
 import { foldName } from '../../names/names.ts';
-import type { Account, Message, MessageBody, RejectionCode, Result } from '../../vocabulary/types.ts';
+import type {
+  Account,
+  AccountId,
+  Message,
+  MessageBody,
+  RejectionCode,
+  Result,
+} from '../../vocabulary/types.ts';
 import type { CommandDeclaration, Form } from '../command.ts';
 import { accept, type Context, reject } from '../context.ts';
 
@@ -16,7 +23,18 @@ export interface MessageContent {
   readonly replyTo: number | null;
   /** Requests a receipt for the delivery of this direct message. */
   readonly wantsReceipt: boolean;
+  /** Makes it a reply in the thread of `replyTo`. */
+  readonly thread?: ThreadReply;
 }
+
+/** Found by the gateway, since `apply` reads no records and parses no texts. */
+export interface ThreadReply {
+  /** 0: unknown. */
+  readonly rootAuthor: AccountId;
+  readonly mentioned: readonly AccountId[];
+}
+
+export const threadReply = omitFromFingerprint(record({ rootAuthor: integer, mentioned: list(integer) }));
 
 /** For a text without reply and receipt, which most messages are. */
 const plain: Form<MessageContent> = {
@@ -48,6 +66,15 @@ const whole: Form<MessageContent> = {
   },
 };
 
+const threaded: Form<MessageContent> = {
+  tag: 145,
+  write(writer, content) {
+    whole.write(writer, content);
+    if (content.thread !== undefined) threadReply.write(writer, content.thread);
+  },
+  read: (reader) => ({ ...whole.read(reader), thread: threadReply.read(reader) }),
+};
+
 /**
  * Appends one record to one conversation. The cost does not depend on the number of members. Encoded by hand, since most of the log is
  * messages.
@@ -56,15 +83,20 @@ export const send: CommandDeclaration<'send', MessageContent> = {
   kind: 'send',
   by: 'account',
   opensSession: false,
-  forms: [plain, whole],
-  formOf({ body, replyTo, wantsReceipt }) {
-    const isPlain = body.kind === 'text' && body.via === undefined && replyTo === null && !wantsReceipt;
+  forms: [plain, whole, threaded],
+  formOf({ body, replyTo, wantsReceipt, thread }) {
+    if (thread !== undefined) return threaded;
+    const isPlain =
+      body.kind === 'text' && (body.via ?? body.manner) === undefined && replyTo === null && !wantsReceipt;
     return isPlain ? plain : whole;
   },
-  sinceFormat: () => 1,
-  textsOf({ to, body, replyTo, wantsReceipt }) {
+  sinceFormat: ({ body, thread }) =>
+    thread !== undefined || (body.kind === 'text' && body.manner !== undefined) ? 5 : 1,
+  textsOf({ to, body, replyTo, wantsReceipt, thread }) {
     const content = body.kind === 'text' ? [body.text] : fileDescription.texts(body.file);
     const answered = replyTo === null ? [] : [`answers ${replyTo}`];
+    if (thread !== undefined) answered.push('thread');
+    if (body.kind === 'text' && body.manner !== undefined) answered.push(body.manner);
     return [to, ...content, ...answered, ...(wantsReceipt ? ['receipt'] : [])];
   },
   apply(context: Context<Account>, content) {
@@ -96,7 +128,8 @@ function sendDirect(context: Context, actor: Account, command: MessageContent): 
   const receiver = accounts.byName(command.to);
   if (receiver === undefined) return reject('UNKNOWN_USER');
   const known = conversations.knownDirect(actor.id, receiver.id);
-  if (repliesToMissing(command, known)) return reject('UNKNOWN_MESSAGE');
+  const error = replyError(context, command, known);
+  if (error !== null) return reject(error);
   const isAwaited = command.wantsReceipt && receiver.id !== actor.id;
   if (isAwaited && senders.isFull(actor.id)) return reject('TOO_MANY_PENDING');
   const conversation = known ?? conversations.direct(actor.id, receiver.id);
@@ -111,16 +144,58 @@ function sendDirect(context: Context, actor: Account, command: MessageContent): 
 /** To a group or the lobby. */
 function sendInside(context: Context, actor: Account, command: MessageContent, name: string): Result {
   const { lobby, groups } = context.tables.conversations;
-  const conversation = foldName(name) === lobbyName ? lobby : groups.byName(name);
+  const conversation = foldName(name) === lobbyName ? lobby : groups.visibleTo(actor.id, name);
   if (conversation === undefined) return reject('UNKNOWN_GROUP');
   if (!conversation.includes(actor.id)) return reject('NOT_A_MEMBER');
-  if (repliesToMissing(command, conversation)) return reject('UNKNOWN_MESSAGE');
+  const error = replyError(context, command, conversation);
+  if (error !== null) return reject(error);
   const spelt = conversation.kind === 'group' ? conversation.name : lobbyName;
   return sent(post(context, actor, command, conversation, null, groupMark + spelt));
 }
 
-function repliesToMissing({ replyTo }: MessageContent, conversation: Conversation | undefined): boolean {
-  return replyTo !== null && replyTo > (conversation?.lastSequence ?? 0);
+function replyError(
+  context: Context,
+  content: MessageContent,
+  conversation: Conversation | undefined,
+): RejectionCode | null {
+  if (content.replyTo === null) return null;
+  if (conversation === undefined || content.replyTo > conversation.lastSequence) return 'UNKNOWN_MESSAGE';
+  const root = rootOf(context, content, conversation);
+  if (root === null) return null;
+  if (root < conversation.firstSequence) return 'UNKNOWN_MESSAGE';
+  const replies = context.tables.threads.of(conversation.id, root)?.replies.length ?? 0;
+  return replies >= limits.threadReplies ? 'LIMIT_REACHED' : null;
+}
+
+/** Null outside threads. Threads do not nest: a reply to a reply joins its thread. */
+function rootOf(
+  { tables }: Context,
+  { thread, replyTo }: MessageContent,
+  { id }: Conversation,
+): number | null {
+  return thread === undefined || replyTo === null ? null : (tables.threads.rootOf(id, replyTo) ?? replyTo);
+}
+
+/** The sender and mentioned members follow the thread. So does the root's author from the first reply on, until they stop. */
+function addToThread(
+  { tables }: Context,
+  conversation: Conversation,
+  root: number,
+  message: Message,
+  reply: ThreadReply,
+): void {
+  const { accounts, threads } = tables;
+  const { id } = conversation;
+  const addressed =
+    threads.of(id, root) === undefined ? [reply.rootAuthor, ...reply.mentioned] : reply.mentioned;
+  threads.reply(root, message);
+  threads.follow(id, root, message.from, message.sequence);
+  for (const account of addressed) {
+    const isMember = accounts.byId(account) !== undefined && conversation.includes(account);
+    if (isMember && threads.readBy(id, root, account) === undefined) {
+      threads.follow(id, root, account, message.sequence - 1);
+    }
+  }
 }
 
 function post(
@@ -132,6 +207,7 @@ function post(
   toName: string,
 ): Message {
   const { tables, entry } = context;
+  const root = rootOf(context, command, conversation);
   const message: Message = {
     conversation: conversation.id,
     sequence: conversation.lastSequence + 1,
@@ -139,11 +215,14 @@ function post(
     from: actor.id,
     to,
     number: tables.senders.count(actor.id),
-    replyTo: command.replyTo,
+    replyTo: root ?? command.replyTo,
     body: command.body,
     sentMs: entry.wallMs,
   };
-  tables.conversations.append(conversation, message, encodeMessage(message));
+  tables.conversations.append(conversation, message, encodeMessage(message), root === null);
+  if (root !== null && command.thread !== undefined) {
+    addToThread(context, conversation, root, message, command.thread);
+  }
   context.emit({ kind: 'message', message, fromName: actor.name, toName });
   return message;
 }

@@ -1,6 +1,6 @@
 import { limits } from '../../../base/limits.ts';
 import { flag, omitFromFingerprint, optionalText, text } from '../../codecs/fields.ts';
-import { isName, isPreparedName } from '../../names/names.ts';
+import { formatOfName, isName, isPreparedName, nameMaxChars } from '../../names/names.ts';
 import { isDisplayName, isEmail } from '../../names/profile-fields.ts';
 import { isUuid } from '../../names/uuid.ts';
 import type { Account, RejectionCode } from '../../vocabulary/types.ts';
@@ -93,8 +93,8 @@ function takeOver(context: Context, account: Account): Account {
 function freeName({ entry, tables: { accounts } }: Context, name: string): string | null {
   const numbers = Array.from({ length: suffixes }, (_, at) => String(at + 2));
   for (const suffix of ['', ...numbers, String(entry.index)]) {
-    const each = name.slice(0, limits.nameMaxChars - suffix.length) + suffix;
-    const isValid = isName(each) || isPreparedName(each);
+    const each = name.slice(0, nameMaxChars(entry.format) - suffix.length) + suffix;
+    const isValid = (isName(each) || isPreparedName(each)) && formatOfName(each) <= entry.format;
     if (isValid && accounts.byName(each) === undefined && !accounts.isConfusable(each)) return each;
   }
   return null;

@@ -229,7 +229,7 @@ t.test('slash: over WebSocket, a bare word is a user name until a name is accept
     return frames.shift() ?? '';
   };
   socket.send('g');
-  t.equal(await next(), 'ERROR: Username must be alphanumeric and 2-20 characters!');
+  t.equal(await next(), 'ERROR: Username must be 2 to 32 letters, digits, dots, hyphens or underscores!');
   socket.send('gina\n');
   t.equal(await next(), 'SUCCESS: Username registered.', 'the word after a refused name is a name, too');
   const talk = new Transcript(t);

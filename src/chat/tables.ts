@@ -1,0 +1,95 @@
+import { Accounts } from './accounts/accounts.ts';
+import { ActionLog } from './accounts/action-log.ts';
+import { Attempts } from './accounts/attempts.ts';
+import { Invitations } from './accounts/invitations.ts';
+import { Leases } from './accounts/leases.ts';
+import { Profiles } from './accounts/profiles.ts';
+import { Tokens } from './accounts/tokens.ts';
+import type { Tables } from './commands/context.ts';
+import { Amendments } from './conversations/amendments.ts';
+import { Conversations } from './conversations/conversations.ts';
+import { Details } from './conversations/details.ts';
+import { defaultFileBounds, type FileBounds, Files } from './conversations/files.ts';
+import { Hooks } from './conversations/hooks.ts';
+import { MemberPreferences } from './conversations/preferences.ts';
+import { Retention } from './conversations/retention.ts';
+import { Senders } from './conversations/senders.ts';
+import { Threads } from './conversations/threads.ts';
+import type { DecodedRows } from './row-loader.ts';
+import {
+  administratorRow,
+  disabledRow,
+  identityRow,
+  lastLoginRow,
+  lastSeenRow,
+  resetRow,
+  tombstoneRow,
+} from './rows/account-rows.ts';
+import type { ChangeSet } from './rows/changes.ts';
+import { Table } from './rows/table.ts';
+import { type KeyedAnswerBounds, KeyedAnswers } from './sessions/keyed-answers.ts';
+import { defaultSessionBounds, type SessionBounds, Sessions } from './sessions/sessions.ts';
+
+export type TableBounds = Partial<SessionBounds & FileBounds & KeyedAnswerBounds>;
+
+export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
+  return {
+    accounts: new Accounts(changes),
+    conversations: new Conversations(changes),
+    senders: new Senders(changes),
+    sessions: new Sessions(changes, { ...defaultSessionBounds, ...bounds }),
+    files: new Files(changes, { ...defaultFileBounds, ...bounds }),
+    leases: new Leases(changes),
+    lastLogins: new Table(changes, lastLoginRow),
+    attempts: new Attempts(changes),
+    invitations: new Invitations(changes),
+    tombstones: new Table(changes, tombstoneRow),
+    tokens: new Tokens(changes),
+    administrators: new Table(changes, administratorRow),
+    disabled: new Table(changes, disabledRow),
+    resets: new Table(changes, resetRow),
+    lastSeen: new Table(changes, lastSeenRow),
+    identities: new Table(changes, identityRow),
+    actions: new ActionLog(changes),
+    keyedAnswers: new KeyedAnswers(changes, bounds),
+    amendments: new Amendments(changes),
+    hooks: new Hooks(changes),
+    retention: new Retention(changes),
+    details: new Details(changes),
+    threads: new Threads(changes),
+    profiles: new Profiles(changes),
+    preferences: new MemberPreferences(changes),
+  };
+}
+
+export function restoreTables(tables: Tables, rows: DecodedRows): void {
+  tables.accounts.restore(rows.accounts);
+  tables.conversations.restore(rows.conversations, rows.groups, rows.members);
+  tables.senders.restore(rows.counters, rows.receipts);
+  tables.sessions.restore(rows.sessions);
+  tables.files.restore(rows.fileReferences, rows.uploadLeases);
+  tables.leases.restore(rows.guestLeases);
+  tables.lastLogins.restore(rows.lastLogins);
+  tables.attempts.restore(rows.attempts);
+  tables.invitations.restore(rows.invitations);
+  tables.invitations.administrators.restore(rows.administratorInvitations);
+  tables.tombstones.restore(rows.tombstones);
+  tables.tokens.restore(rows.tokens);
+  tables.administrators.restore(rows.administrators);
+  tables.disabled.restore(rows.disabled);
+  tables.resets.restore(rows.resets);
+  tables.lastSeen.restore(rows.lastSeen);
+  tables.identities.restore(rows.identities);
+  tables.actions.restore(rows.actions);
+  tables.keyedAnswers.restore(rows.keyedAnswers);
+  tables.amendments.restore(rows.amendmentHeads, rows.amendedMessages);
+  tables.hooks.restore(rows.hooks);
+  tables.retention.restore(rows.retention);
+  for (const { conversation, firstSequence } of rows.retention) {
+    tables.conversations.byId(conversation)?.cutFront(firstSequence);
+  }
+  tables.details.restore(rows.details);
+  tables.threads.restore(rows.threads);
+  tables.profiles.restore(rows.profiles, rows.devices);
+  tables.preferences.restore(rows.preferences);
+}

@@ -1,0 +1,58 @@
+/** Threads and pins as one account may see them. Call these after a read barrier; they reject with `CodedError`. */
+import { CodedError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { firstAbove } from '../../base/sorted.ts';
+import type { AccountId } from '../../chat/vocabulary/types.ts';
+import type { ChatView } from '../../chat/vocabulary/view.ts';
+import type { ReadRequest } from '../../protocol/operations.ts';
+import type { MessageEntry, ThreadEntry } from '../../protocol/requests.ts';
+import type { HistoryReader } from './history.ts';
+
+export class ThreadReads {
+  readonly #view: ChatView;
+  readonly #history: HistoryReader;
+
+  constructor(view: ChatView, history: HistoryReader) {
+    this.#view = view;
+    this.#history = history;
+  }
+
+  async pins(account: AccountId, conversation: string): Promise<readonly MessageEntry[]> {
+    const { id } = this.#history.byId(account, conversation);
+    const sequences = this.#view.details.of(id).pins.map(({ sequence }) => sequence);
+    return await this.#history.pick(id, sequences.reverse());
+  }
+
+  /** `sequence` may name the root or a reply. A message without replies is a thread of one. */
+  async thread(
+    account: AccountId,
+    request: Extract<ReadRequest, { op: 'thread' }>,
+  ): Promise<readonly MessageEntry[]> {
+    const { conversation, sequence, after = 0, limit = limits.historyDefaultMessages } = request;
+    const { id, firstSequence, lastSequence } = this.#history.byId(account, conversation);
+    if (sequence < firstSequence || sequence > lastSequence) throw new CodedError('UNKNOWN_MESSAGE');
+    const { threads } = this.#view;
+    const root = threads.rootOf(id, sequence) ?? sequence;
+    const all = [root, ...(threads.of(id, root)?.replies ?? [])];
+    return await this.#history.pick(id, all.filter((each) => each > after).slice(0, limit));
+  }
+
+  async followed(
+    account: AccountId,
+    limit: number = limits.historyDefaultMessages,
+  ): Promise<readonly ThreadEntry[]> {
+    const view = this.#view;
+    const readable = [...view.threads.followedBy(account)].filter(({ conversation }) =>
+      view.conversation(conversation)?.includes(account),
+    );
+    readable.sort((a, b) => b.lastMs - a.lastMs || b.root - a.root);
+    const entries: ThreadEntry[] = [];
+    for (const { conversation, root: sequence, replies, followers } of readable.slice(0, limit)) {
+      const read = followers.find((follower) => follower.account === account)?.read ?? 0;
+      const unread = replies.length - firstAbove(replies, (reply) => reply > read);
+      for (const root of await this.#history.pick(conversation, [sequence]))
+        entries.push({ root, read, unread });
+    }
+    return entries;
+  }
+}
