@@ -27,8 +27,10 @@ export class SegmentWriter {
   readonly #file: DiskFile;
   /** Preallocation stops here. */
   readonly #limit: number;
-  /** The file contains zeros from the last append up to here. */
+  /** The file contains zeros from the last append up to here. Preallocation writes only behind it. */
   #zeroEnd: number;
+  /** The write of zeros that is in progress. */
+  #zeroWrite: Promise<void> | null = null;
   #fill: Promise<void> | null = null;
   #fillError: unknown = null;
 
@@ -46,7 +48,8 @@ export class SegmentWriter {
   /** Resolves when the bytes are durable. */
   async append(bytes: Uint8Array, offset: number): Promise<void> {
     const end = offset + bytes.length;
-    if (end > this.#zeroEnd && this.#fill !== null) await this.#fill;
+    // Concurrent writes reach the file in any order, so zeros in the same range could overwrite the records.
+    while (end > this.#zeroEnd && this.#zeroWrite !== null) await this.#zeroWrite;
     if (this.#fillError !== null) throw this.#fillError;
     this.#zeroEnd = Math.max(this.#zeroEnd, end);
     await this.#file.write(bytes, offset);
@@ -70,13 +73,14 @@ export class SegmentWriter {
       while (this.#zeroEnd < target) {
         const from = this.#zeroEnd;
         const bytes = Math.min(ZERO_WRITE_BYTES, target - from);
-        // Reserve the range before writing: an append that reaches beyond it waits for the preallocation.
+        this.#zeroWrite = this.#file.write(zeros.subarray(0, bytes), from);
+        await this.#zeroWrite;
         this.#zeroEnd = from + bytes;
-        await this.#file.write(bytes === ZERO_WRITE_BYTES ? zeros : zeros.subarray(0, bytes), from);
       }
     } catch (error) {
       this.#fillError = error;
     } finally {
+      this.#zeroWrite = null;
       this.#fill = null;
     }
   }
