@@ -163,9 +163,8 @@ export abstract class ClientRequests {
   /** Sends any request. */
   abstract request(request: ClientRequest): Promise<Reply>;
 
-  protected async ask<Op extends Success['op'] & ClientRequest['op']>(
-    request: RequestOf<Op>,
-  ): Promise<Outcome<Op>> {
+  /** Sends any request, with the outcome typed by its `op`. */
+  async ask<Op extends Success['op'] & ClientRequest['op']>(request: RequestOf<Op>): Promise<Outcome<Op>> {
     const reply = await this.request(request);
     if (reply.kind !== 'receipt') return reply;
     if (isSuccessOf(reply.value, request.op)) return { kind: 'receipt', value: reply.value };

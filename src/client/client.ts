@@ -17,6 +17,7 @@ import {
   type FetchOutcome,
   FileTransfers,
   type ProgressListener,
+  type SendFileOptions,
   transfersUnavailable,
 } from './file-transfers.ts';
 import { Inbox, type MessageHandler } from './inbox.ts';
@@ -144,14 +145,15 @@ export class Client extends ClientRequests {
 
   /**
    * Uploads a file and sends it as a message, exactly once; resumes the upload on another node after a failure. `to` as in `send`. Rejects
-   * only if the source does.
+   * only if the source does, or `options.signal` aborts the upload.
    */
   async sendFile(
     to: string,
     source: FileSource,
     onProgress?: ProgressListener,
+    options?: SendFileOptions,
   ): Promise<Outcome<'send-file'>> {
-    return this.#files === null ? transfersUnavailable : this.#files.send(to, source, onProgress);
+    return this.#files === null ? transfersUnavailable : this.#files.send(to, source, onProgress, options);
   }
 
   /** Downloads the file of a message, in order, each piece verified. Rejects only if `take` does. */

@@ -28,6 +28,14 @@ export type FetchOutcome =
   | { readonly kind: 'fetched'; readonly bytes: number }
   | { readonly kind: 'rejection'; readonly code: ErrorCode; readonly text: string };
 
+/** Further fields of the message, such as `replyTo`. `signal` ends the upload before the next chunk, and the message is not sent. */
+export type SendFileOptions = Omit<
+  RequestOf<'send-file'>,
+  'op' | 'to' | 'name' | 'type' | 'bytes' | 'manifest'
+> & {
+  readonly signal?: { throwIfAborted(): void };
+};
+
 const prefix = '/api/v1/files';
 /** Refusals of the message after which the missing chunks are uploaded again. */
 const uploadRefusals: ReadonlySet<ErrorCode> = new Set(['UPLOAD_INCOMPLETE', 'UNKNOWN_UPLOAD']);
@@ -57,9 +65,10 @@ export class FileTransfers {
     to: string,
     source: FileSource,
     onProgress: ProgressListener = () => undefined,
+    { signal, ...fields }: SendFileOptions = {},
   ): Promise<Outcome<'send-file'>> {
     if (source.bytes > largestFileBytes) return rejection('TOO_LARGE', 'The file is too large.');
-    const manifest = await this.#hash(source);
+    const manifest = await this.#hash(source, signal);
     const encoded = encodeManifest(manifest);
     const address = await this.#options.digest.sha256(encoded);
     const [name, type] = [safeFileName(source.name), safeMediaType(source.type)];
@@ -72,6 +81,7 @@ export class FileTransfers {
       const report = (): void => callSafely(() => onProgress(done, manifest.bytes));
       report();
       for (const index of missing) {
+        signal?.throwIfAborted();
         const path = `${prefix}/uploads/${address}/chunks/${index}`;
         await calls.call({ method: 'PUT', path, body: await readChunk(source, index) });
         done += chunkLength(manifest, index);
@@ -80,7 +90,8 @@ export class FileTransfers {
     };
     for (let attempt = 1; ; attempt++) {
       const refusal = await upload().then(() => null, refusalFor);
-      const outcome = refusal ?? (await this.#options.send({ op: 'send-file', to, ...file }));
+      signal?.throwIfAborted();
+      const outcome = refusal ?? (await this.#options.send({ ...fields, op: 'send-file', to, ...file }));
       const isIncomplete = outcome.kind === 'rejection' && uploadRefusals.has(outcome.code);
       if (!isIncomplete || attempt >= maxAttempts) return outcome;
     }
@@ -110,9 +121,10 @@ export class FileTransfers {
     }
   }
 
-  async #hash(source: FileSource): Promise<Manifest> {
+  async #hash(source: FileSource, signal: SendFileOptions['signal']): Promise<Manifest> {
     const chunks: ChunkAddress[] = [];
     for (let index = 0; index < chunkCount(source.bytes); index++) {
+      signal?.throwIfAborted();
       chunks.push(await this.#options.digest.sha256(await readChunk(source, index)));
     }
     return { bytes: source.bytes, chunks };

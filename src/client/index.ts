@@ -11,7 +11,7 @@ import { parseAddresses, type ServerAddress } from './server-pool.ts';
 import type { ClientOptions } from './types.ts';
 import { dialerFor, systemSecrets } from './ws-dialer.ts';
 
-export type { FetchOutcome, ProgressListener } from './file-transfers.ts';
+export type { FetchOutcome, ProgressListener, SendFileOptions } from './file-transfers.ts';
 export type { MessageHandler } from './inbox.ts';
 export { openSource, saveFile } from './local-files.ts';
 export type {

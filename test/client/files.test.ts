@@ -113,6 +113,24 @@ t.test('client files: empty and one-byte files arrive unchanged', async (t) => {
   }
 });
 
+t.test('client files: an aborted upload stops at the next chunk and sends no message', async (t) => {
+  const before = await bob.client.history('ann');
+  for (const chunks of [1, 3]) {
+    const abort = new AbortController();
+    const progress: number[] = [];
+    const onProgress = (bytes: number): void => {
+      progress.push(bytes);
+      if (bytes > 0) abort.abort();
+    };
+    const file = source(makeFile(chunks * chunkBytes, 900 + chunks).content);
+    await t.rejects(ann.client.sendFile('bob', file, onProgress, { signal: abort.signal }), {
+      name: 'AbortError',
+    });
+    t.strictSame(progress, [0, chunkBytes]);
+  }
+  t.strictSame(await bob.client.history('ann'), before);
+});
+
 t.test('client files: a file arrives unchanged and once, although every other call fails', async (t) => {
   const { content } = makeFile(6 * chunkBytes, 22);
   let count = 0;
