@@ -2,11 +2,13 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import sqlite, { type Database as SqliteDatabase } from 'node-sqlite3-wasm';
 import { matchOf } from './match.ts';
-import type { Hit, IndexBatch, IndexProgress, IndexQuestion } from './ports.ts';
+import type { Hit, IndexBatch, IndexProgress, IndexQuestion, Period } from './ports.ts';
 import { indexed } from './words.ts';
 
 /** Increase it when tables or tokens change: an index of another format is replaced. */
-const format = 4;
+const format = 5;
+
+const unbounded = Number.MAX_SAFE_INTEGER;
 
 /** `words.ts` creates the tokens. SQLite splits them at spaces and removes case and accents. */
 const schema = `
@@ -14,7 +16,9 @@ const schema = `
     tokenize="unicode61 remove_diacritics 2 categories 'L* M* N* P* S* C*'");
   create table conversation(number integer primary key, id text not null unique,
     first integer not null, sequence integer not null, revision integer not null);
-  create table message(id integer primary key, conversation integer not null, sequence integer not null);
+  create table message(id integer primary key, conversation integer not null, sequence integer not null,
+    sent integer not null);
+  create index message_time on message(sent);
   create index message_place on message(conversation, sequence);
   pragma user_version = ${format};
 `;
@@ -52,16 +56,17 @@ export class IndexFile {
       try {
         for (const id of gone) this.#forget(id);
         for (const id of removed) this.#remove(id);
-        for (const { id, conversation, sequence, text, scopes } of documents) {
+        for (const { id, conversation, sequence, sentMs = 0, text, scopes } of documents) {
           database.run('insert or replace into words(rowid, text, scope) values (?, ?, ?)', [
             id,
             indexed(text),
             scopes.join(' '),
           ]);
-          database.run('insert or replace into message values (?, ?, ?)', [
+          database.run('insert or replace into message values (?, ?, ?, ?)', [
             id,
             this.#number(conversation),
             sequence,
+            sentMs,
           ]);
         }
         for (const [id, progress] of progressById) this.#advance(this.#number(id), progress);
@@ -77,15 +82,18 @@ export class IndexFile {
   find(question: IndexQuestion): readonly Hit[] {
     const match = matchOf(question);
     if (match === null) return [];
-    const { conversation, before, limit } = question;
+    const { conversation, before, limit, period } = question;
+    const { sinceMs = 0, untilMs = unbounded } = period ?? {};
     return this.#replaceIfDamaged(() => {
+      const [first, end] = period === undefined ? [0, unbounded] : this.#idsIn(period);
       const rows = this.#database.all(
         `select message.id as id, conversation.id as conversation, message.sequence as sequence
-           from words join message on message.id = words.rowid
+           from words cross join message on message.id = words.rowid
            join conversation on conversation.number = message.conversation
-          where words match ? and words.rowid < ? and (? is null or conversation.id = ?)
+          where words match ? and words.rowid >= ? and words.rowid < ? and (? is null or conversation.id = ?)
+            and message.sent >= ? and message.sent < ?
           order by words.rowid desc limit ?`,
-        [match, before ?? Number.MAX_SAFE_INTEGER, conversation, conversation, limit],
+        [match, first, Math.min(end, before ?? end), conversation, conversation, sinceMs, untilMs, limit],
       );
       return rows.map(({ id, conversation, sequence }) => ({
         id: Number(id),
@@ -97,6 +105,15 @@ export class IndexFile {
 
   close(): void {
     this.#database.close();
+  }
+
+  /** The half-open range of ids that covers the period. It may hold other messages too: imported ones have old times and new ids. */
+  #idsIn({ sinceMs, untilMs }: Period): readonly [number, number] {
+    const row = this.#database.get(
+      'select min(id) as first, max(id) as last from message where sent >= ? and sent < ?',
+      [sinceMs, untilMs],
+    );
+    return [Number(row?.first ?? 0), Number(row?.last ?? -1) + 1];
   }
 
   #open(): SqliteDatabase {
@@ -184,7 +201,7 @@ export class IndexFile {
 
   #forget(conversation: string): void {
     const number = this.#number(conversation);
-    this.#trim(number, Number.MAX_SAFE_INTEGER);
+    this.#trim(number, unbounded);
     this.#database.run('delete from conversation where number = ?', [number]);
     this.#numbers.delete(conversation);
   }

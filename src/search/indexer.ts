@@ -9,7 +9,7 @@ import type { ChatView, ConversationView } from '../chat/vocabulary/view.ts';
 import { presentForms } from '../delivery/present-form.ts';
 import type { StateStore } from '../store/state-store.ts';
 import type { IndexBatch, IndexProgress, SearchDocument, SearchIndex } from './ports.ts';
-import { scopesOf, senderScope } from './scopes.ts';
+import { fileScope, scopesOf, senderScope } from './scopes.ts';
 
 export interface IndexerOptions {
   readonly view: ChatView;
@@ -346,9 +346,10 @@ function isBehind(progress: IndexProgress | undefined, last: IndexProgress): boo
 }
 
 function documentOf(message: Message): SearchDocument {
-  const { index: id, conversation, sequence, from, body } = message;
+  const { index: id, conversation, sequence, from, body, sentMs } = message;
   const text = body.kind === 'text' ? body.text : body.file.name;
-  return { id, conversation, sequence, text, scopes: [...scopesOf(conversation), senderScope(from)] };
+  const scopes = [...scopesOf(conversation), senderScope(from), ...(body.kind === 'file' ? [fileScope] : [])];
+  return { id, conversation, sequence, sentMs, text, scopes };
 }
 
 function* conversationsIn(view: ChatView): Iterable<ConversationView> {

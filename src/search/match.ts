@@ -7,8 +7,12 @@ export function matchOf({
   words: { wanted, unwanted, exact },
   scopes,
   also,
-}: Pick<IndexQuestion, 'words' | 'scopes' | 'also'>): string | null {
-  if (scopes.length === 0 || (wanted.length === 0 && also.length === 0)) return null;
+  period,
+  conversation = null,
+}: Pick<IndexQuestion, 'words' | 'scopes' | 'also' | 'period'> &
+  Partial<Pick<IndexQuestion, 'conversation'>>): string | null {
+  const hasFilter = also.length > 0 || period !== undefined || conversation !== null;
+  if (scopes.length === 0 || (wanted.length === 0 && !hasFilter)) return null;
   const found = unwanted.reduce((match, word) => `(${match} NOT ${excluded(word)})`, all(wanted.map(inText)));
   const inScopes = [...also.map((scope) => inScope([scope])), inScope(scopes)];
   const parts = [exact === null ? found : `(${found} OR ${inText(exact)})`, ...inScopes];

@@ -7,6 +7,7 @@ export interface SearchDocument {
   readonly id: number;
   readonly conversation: ConversationId;
   readonly sequence: number;
+  readonly sentMs?: number;
   readonly text: string;
   readonly scopes: readonly string[];
 }
@@ -31,12 +32,20 @@ export interface IndexBatch {
   readonly removed: readonly number[];
 }
 
+/** Wall times: `sinceMs` is included, `untilMs` is not. */
+export interface Period {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
 export interface IndexQuestion {
   readonly words: Words;
   /** At least one of these must match. */
   readonly scopes: readonly string[];
   /** All of these must match. */
   readonly also: readonly string[];
+  /** Absent: any time. */
+  readonly period?: Period | undefined;
   /** Null: any conversation. */
   readonly conversation: ConversationId | null;
   /** Only messages with a lower log index; null: all. */

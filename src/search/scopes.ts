@@ -21,3 +21,6 @@ export function scopesFor(account: AccountId, conversations: readonly Conversati
 export function senderScope(account: AccountId): string {
   return `f${account}`;
 }
+
+/** Marks messages that are files. */
+export const fileScope = 'file';

@@ -6,8 +6,8 @@ import type { ChatView, ConversationView } from '../chat/vocabulary/view.ts';
 import type { StateStore } from '../store/state-store.ts';
 import { ChildIndex } from './child-index.ts';
 import { Indexer } from './indexer.ts';
-import type { Hit, SearchIndex } from './ports.ts';
-import { scopesFor, senderScope } from './scopes.ts';
+import type { Hit, Period, SearchIndex } from './ports.ts';
+import { fileScope, scopesFor, senderScope } from './scopes.ts';
 import type { Words } from './words.ts';
 
 export interface SearchOptions {
@@ -25,6 +25,10 @@ export interface SearchQuestion {
   readonly conversations: readonly ConversationView[];
   readonly words: Words;
   readonly from: AccountId | null;
+  /** Absent: any time. */
+  readonly period?: Period | undefined;
+  /** Only files. */
+  readonly hasFile?: boolean;
   /** Only messages with a lower log index; null: all. */
   readonly before: number | null;
   readonly limit: number;
@@ -73,16 +77,14 @@ export class Search {
   }
 
   /** Rejects with `CodedError` UNAVAILABLE if the index cannot be used now. */
-  async find({ account, conversations, words, from, before, limit }: SearchQuestion): Promise<SearchAnswer> {
+  async find({ account, conversations, from, hasFile, ...question }: SearchQuestion): Promise<SearchAnswer> {
     const complete = await this.#indexer.covers(conversations, waitMs);
     const only: ConversationId | null = conversations.length === 1 ? (conversations[0]?.id ?? null) : null;
     const hits = await this.#index.find({
-      words,
+      ...question,
       scopes: scopesFor(account, conversations),
-      also: from === null ? [] : [senderScope(from)],
+      also: [...(from === null ? [] : [senderScope(from)]), ...(hasFile ? [fileScope] : [])],
       conversation: only,
-      before,
-      limit,
     });
     return { hits, complete };
   }

@@ -211,3 +211,26 @@ t.test('index: replaces a damaged file by an empty index', async (t) => {
   t.same(damaged.readProgress(), [], 'the next request finds an empty index');
   damaged.close();
 });
+
+t.test(
+  'index: a period includes its start only, also where times are not in the order of the log',
+  async (t) => {
+    const index = new IndexFile(temporaryPath(t));
+    const at = (day: number): number => Date.UTC(2026, 0, day);
+    const documents = [20, 30, 10, 40, 20].map((day, id) => ({
+      ...document(id + 1, `report ${id}`, ['lobby']),
+      sentMs: at(day),
+    }));
+    index.write({ ...none, documents });
+    const find = (typed: string, since: number, until: number, before: number | null = null) =>
+      index
+        .find(question(typed, ['lobby'], { period: { sinceMs: at(since), untilMs: at(until) }, before }))
+        .map(({ id }) => id);
+    t.same(find('report', 20, 40), [5, 2, 1]);
+    t.same(find('report', 20, 40, 5), [2, 1], 'the next page');
+    t.same(find('', 10, 20), [3], 'without words');
+    t.same(find('report', 41, 50), []);
+    t.same(find('report', 40, 20), []);
+    index.close();
+  },
+);

@@ -35,12 +35,18 @@ export class MessageSearch {
     if (Buffer.byteLength(request.text) > limits.messageBytes) throw new CodedError('TOO_LONG');
     const words = readWords(request.text);
     const from = request.from === undefined ? null : this.#sender(request.from);
-    if (from === null && words.wanted.length === 0) {
+    const { since, until, hasFile = false } = request;
+    const period =
+      (since ?? until) === undefined
+        ? undefined
+        : { sinceMs: since ?? 0, untilMs: until ?? Number.MAX_SAFE_INTEGER };
+    const hasFilter = from !== null || hasFile || period !== undefined || request.with !== undefined;
+    if (!hasFilter && words.wanted.length === 0) {
       throw new CodedError('BAD_REQUEST', 'The text contains no word to search for.');
     }
     const conversations = this.#readable(account, request.with);
     const { limit = limits.findDefaultMessages, before = null } = request;
-    const question = { account, conversations, words, from, before, limit };
+    const question = { account, conversations, words, from, period, hasFile, before, limit };
     const { hits, complete } = await this.#search.find(question);
     const found = await this.#read(account, hits);
     // A full page of hits may have successors, even if some of its messages are no longer readable.

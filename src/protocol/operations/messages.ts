@@ -363,11 +363,14 @@ export const messageReads = {
       text: Type.String({
         maxLength: limits.messageBytes,
         description:
-          'All these words; `"a phrase"` as it stands, `-word` not; the last word counts as a beginning.',
+          'All these words; `"a phrase"` as it stands, `-word` not; the last word counts as a beginning. May be empty with any filter.',
       }),
       with: Type.Optional(Type.String({ maxLength: 320, description: 'Only in this conversation.' })),
-      /** Only what this user wrote; then `text` may be empty. */
+      /** Only what this user wrote. */
       from: Type.Optional(userName),
+      since: Type.Optional(Type.Integer({ minimum: 0, description: 'Sent at this time or later, in ms.' })),
+      until: Type.Optional(Type.Integer({ minimum: 0, description: 'Sent before this time, in ms.' })),
+      hasFile: Type.Optional(Type.Boolean({ description: 'True: only files.' })),
       limit: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.findMessages })),
       before: Type.Optional(Type.Integer({ minimum: 1, description: '`next` of the answer before.' })),
       ...staleness,

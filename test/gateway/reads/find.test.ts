@@ -4,8 +4,9 @@ import { limits } from '../../../src/base/limits.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { Search } from '../../../src/search/search.ts';
+import { makeFile } from '../../files/support/file-cluster.ts';
 import { startNodes } from '../../harness/gateway.ts';
-import { type Frame, NativeClient } from '../../harness/native-client.ts';
+import { type Frame, NativeClient, newSession } from '../../harness/native-client.ts';
 import { LocalIndex, temporaryPath } from '../../search/support/index.ts';
 
 const searches: Search[] = [];
@@ -104,4 +105,35 @@ t.test('find: refuses invalid queries with an error code', async (t) => {
   t.match(await ann.query({ op: 'find', text: tooLong }), { ok: false, code: 'TOO_LONG' });
   t.match(await ann.query({ op: 'find', text: 'x', from: 'nobody' }), { ok: false, code: 'UNKNOWN_USER' });
   t.match(await ann.query({ op: 'find', text: 'x', with: 'nobody' }), { ok: false, code: 'UNKNOWN_USER' });
+});
+
+t.test('find: filters by time and by "has a file", with and without words', async (t) => {
+  const login = newSession();
+  const dan = await NativeClient.join(one.httpPort, 'dan', login);
+  const { encoded, address, chunks } = makeFile(10);
+  const headers = {
+    authorization: `Bearer ${login.session}.${login.secret}`,
+    'content-type': 'application/octet-stream',
+  };
+  const url = `http://127.0.0.1:${one.httpPort}/api/v1/files/uploads`;
+  await fetch(url, { method: 'POST', headers, body: encoded });
+  await fetch(`${url}/${address}/chunks/0`, { method: 'PUT', headers, body: chunks[0] ?? '' });
+  await dan.change({ op: 'send', to: 'bob', text: 'the plan is a file' });
+  const sent = await dan.change({
+    op: 'send-file',
+    to: 'bob',
+    name: 'plan.pdf',
+    type: 'application/pdf',
+    bytes: 10,
+    manifest: address,
+  });
+  const { sentMs } = Object(sent.value);
+  const count = async (request: object, client = bob) =>
+    (await find(client, { text: '', ...request })).texts.length;
+  t.equal(await count({ with: 'dan' }), 2);
+  t.match((await find(bob, { text: 'plan', hasFile: true })).texts, { length: 1, 0: /plan\.pdf/ });
+  t.equal(await count({ hasFile: true, since: sentMs, until: sentMs + 1 }), 1);
+  t.equal(await count({ hasFile: true, until: sentMs }), 0);
+  t.equal(await count({ since: sentMs + 1 }), 0);
+  t.equal(await count({ hasFile: true }, eve), 0, 'only what one may read');
 });

@@ -62,7 +62,7 @@ export function document(
   scopes: readonly string[],
   conversation = 'g:1',
 ): SearchDocument {
-  return { id, conversation, sequence: id, text, scopes };
+  return { id, conversation, sequence: id, sentMs: id, text, scopes };
 }
 
 export function question(
