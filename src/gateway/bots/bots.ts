@@ -8,11 +8,11 @@ import type { Engine } from '../../replication/ports/engine.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import type { Counters } from '../connections/counters.ts';
 import type { Delivery } from '../connections/subscription.ts';
+import { GuardedCaller, type OutboundCaller } from '../http/outbound-caller.ts';
 import type { HookAddressRules } from '../requests/hook-address.ts';
 import type { Service } from '../requests/service.ts';
 import type { HookSecrets } from '../secrets/hook-secrets.ts';
 import { EventStreams } from './event-streams.ts';
-import { type HookCaller, HttpHookCaller } from './hook-caller.ts';
 import { HookRunner } from './hook-runner.ts';
 
 export interface BotsOptions {
@@ -30,7 +30,7 @@ export interface BotsOptions {
   /** Null: there are no webhooks. */
   readonly hooks: { readonly secrets: HookSecrets; readonly rules: HookAddressRules } | null;
   /** For tests. */
-  readonly caller?: HookCaller;
+  readonly caller?: OutboundCaller;
 }
 
 export class Bots {
@@ -57,7 +57,7 @@ export class Bots {
         : new HookRunner({
             ...ports,
             secrets: hooks.secrets,
-            caller: options.caller ?? new HttpHookCaller(clock, hooks.rules),
+            caller: options.caller ?? new GuardedCaller(clock, hooks.rules),
           });
   }
 

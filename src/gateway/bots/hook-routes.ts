@@ -1,19 +1,24 @@
-/** `POST /api/v1/hooks/{id}`: what other programs post to a webhook. */
+/** What other programs post to a webhook: with its secret to `/api/v1/hooks/{id}`, or in their own form to `/hooks/{id}/{token}`. */
 import { type Static, Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
-import { limits } from '../../base/limits.ts';
+import { limits, MIB } from '../../base/limits.ts';
 import type { HookView } from '../../chat/vocabulary/hook-types.ts';
 import { closed, sequence, time } from '../../protocol/operations/schemas.ts';
 import { received } from '../http/answers.ts';
 import { describe } from '../http/operation.ts';
+import { RetryLaterError } from '../http/problems.ts';
 import { idempotencyKeyOf } from '../http/request-authenticator.ts';
 import { announceLimit, RequestLimits } from '../http/request-limits.ts';
 import { requestJson } from '../http/request-text.ts';
 import type { Resources } from '../http/resources.ts';
 import type { HookSecrets } from '../secrets/hook-secrets.ts';
 import { hashSecret } from '../secrets/identifiers.ts';
+import { readPayload } from './payloads/body.ts';
+import { isDiscord } from './payloads/discord.ts';
+import { splitText } from './payloads/split.ts';
+import { translate } from './payloads/translate.ts';
 
 export interface HookRoutesOptions {
   readonly secrets: HookSecrets;
@@ -23,6 +28,10 @@ export interface HookRoutesOptions {
 const path = '/api/v1/hooks';
 /** Per minute and node. Less than the limit of an address without a session. */
 const postsPerHook = 240;
+/** GitHub describes up to 2,048 commits of a push, each with the names of its files. */
+const payloadBytes = 5 * MIB;
+/** Headers that stay the same when a service repeats a delivery. */
+const deliveryHeaders = ['idempotency-key', 'webhook-id', 'x-github-delivery', 'x-gitlab-event-uuid'];
 
 const id = Type.Integer({ minimum: 1 });
 const params = closed({ id });
@@ -34,11 +43,14 @@ const postAnswer = closed({
   sentMs: time,
 });
 
-type Own = { Params: Static<typeof params> };
+type Own = { Params: Static<typeof params> & { readonly token?: string } };
+type ByUrl = Own & { Body: Buffer | undefined; Querystring: Readonly<Record<string, unknown>> };
 
-/** In a scope of its own, with a parser that keeps the raw body for the signature. */
+/** Each kind of post has a scope of its own, with its own parser. */
 export function addHookPosts(scope: FastifyInstance, resources: Resources, options: HookRoutesOptions): void {
-  void scope.register(async (inner) => addPosts(inner, resources, options));
+  const authenticator = new HookAuthenticator(resources.view, options);
+  void scope.register(async (inner) => addSignedPosts(inner, resources, authenticator));
+  void scope.register(async (inner) => addUrlPosts(inner, resources, authenticator));
 }
 
 const aboutPosts = `Whoever posts shows the secret: in \`Authorization: Bearer whsec_…\`, or by signing the body as the Standard Webhooks
@@ -84,11 +96,17 @@ class HookAuthenticator {
     const state = this.#quotas.take({ name: 'hook', requests: postsPerHook }, hook);
     if (state === null) return;
     announceLimit(reply, state);
-    if (state.isExceeded) throw new CodedError('RATE_LIMITED');
+    if (state.isExceeded)
+      throw new RetryLaterError(
+        'RATE_LIMITED',
+        'Too many posts to this webhook.',
+        state.resetSeconds * 1_000,
+      );
   }
 
-  #isProven(request: FastifyRequest, { id: hook }: HookView): boolean {
+  #isProven(request: FastifyRequest<Own>, { id: hook }: HookView): boolean {
     const { secrets, clock } = this.#options;
+    if (request.params.token !== undefined) return secrets.isTokenOf(hook, request.params.token);
     const shown = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? '')?.[1];
     if (shown !== undefined) return secrets.isSecretOf(hook, shown);
     const [webhookId, timestamp, signatures] = signatureOf(request);
@@ -97,8 +115,11 @@ class HookAuthenticator {
   }
 }
 
-function addPosts(scope: FastifyInstance, { service, view }: Resources, options: HookRoutesOptions): void {
-  const authenticator = new HookAuthenticator(view, options);
+function addSignedPosts(
+  scope: FastifyInstance,
+  { service }: Resources,
+  authenticator: HookAuthenticator,
+): void {
   scope.removeContentTypeParser('application/json');
   scope.addContentTypeParser(
     'application/json',
@@ -143,11 +164,53 @@ function addPosts(scope: FastifyInstance, { service, view }: Resources, options:
   );
 }
 
+function addUrlPosts(scope: FastifyInstance, { service }: Resources, authenticator: HookAuthenticator): void {
+  scope.removeAllContentTypeParsers();
+  scope.addContentTypeParser(
+    '*',
+    { parseAs: 'buffer' },
+    async (_request: FastifyRequest, body: Buffer) => body,
+  );
+  // Before the body is read.
+  scope.addHook<Own>('onRequest', async (request, reply) => {
+    await service.barrier({ stale: false });
+    authenticator.count(authenticator.hookOf(request), reply);
+  });
+  const options = { bodyLimit: payloadBytes, schema: { hide: true }, config: { access: 'open' } } as const;
+  // Instructions for Discord tell people to append `/slack` or `/github`.
+  for (const suffix of ['', '/', '/slack', '/github']) {
+    scope.post<ByUrl>(`/hooks/:id/:token${suffix}`, options, async (request, reply) => {
+      const { body = Buffer.alloc(0), headers, query, ip } = request;
+      const payload = await readPayload(body, headers['content-type']);
+      const text = translate(payload, headers);
+      if (text === null) return 'ok: this event makes no message';
+      const hook = authenticator.hookOf(request);
+      const delivery = deliveryHeaders.map((name) => headers[name]).find(Boolean);
+      let index = 0;
+      for (const [at, part] of splitText(text).entries()) {
+        // With the text, since GitLab gives the same id to events that cause each other.
+        const key = delivery === undefined ? null : hashedKey(hook, `${delivery} ${at} ${part}`);
+        const sent = received(await service.hooks.post(hook, part, key, ip));
+        if (sent.op === 'send') index = sent.index;
+      }
+      // Senders check for the answer of the chat that they were written for.
+      if (!isDiscord(payload)) return 'ok';
+      return /^(?:true|1)$/i.test(String(query.wait))
+        ? { id: String(index), content: text }
+        : reply.code(204).send();
+    });
+  }
+}
+
+function hashedKey(hook: HookView, key: string): string {
+  return hashSecret(`webhook ${hook.id} ${key}`).slice(0, 32);
+}
+
 /** Idempotency key of the post; null: none. */
 function keyOf(request: FastifyRequest, hook: HookView): string | null {
   const [webhookId] = signatureOf(request);
   const key = idempotencyKeyOf(request) ?? (webhookId === '' ? null : webhookId);
-  return key === null ? null : hashSecret(`webhook ${hook.id} ${key}`).slice(0, 32);
+  return key === null ? null : hashedKey(hook, key);
 }
 
 /** Empty strings if the request is not signed. */

@@ -17,9 +17,9 @@ import { Coalescer } from '../../delivery/coalescer.ts';
 import { type PresentMessage, type PresentPorts, presentForms } from '../../delivery/present-form.ts';
 import { deletedAccountName } from '../../protocol/requests.ts';
 import type { StateStore } from '../../store/state-store.ts';
+import type { OutboundAnswer, OutboundCaller } from '../http/outbound-caller.ts';
 import { entryOf } from '../reads/entries.ts';
 import type { HookSecrets } from '../secrets/hook-secrets.ts';
-import type { HookAnswer, HookCaller } from './hook-caller.ts';
 
 export interface HookRunnerOptions {
   readonly cluster: string;
@@ -30,7 +30,7 @@ export interface HookRunnerOptions {
   readonly logger: Logger;
   readonly counters: { hookDeliveries: number; hookFailures: number };
   readonly secrets: HookSecrets;
-  readonly caller: HookCaller;
+  readonly caller: OutboundCaller;
   /** Rejects without a majority. */
   readonly barrier: () => Promise<void>;
   /** Active format of the cluster. */
@@ -214,7 +214,7 @@ export class HookRunner {
     return present ?? null;
   }
 
-  #send(hook: HookView, { message, state }: PresentMessage, signal: AbortSignal): Promise<HookAnswer> {
+  #send(hook: HookView, { message, state }: PresentMessage, signal: AbortSignal): Promise<OutboundAnswer> {
     const { view, secrets, caller, clock } = this.#options;
     const from = view.accountById(message.from)?.name ?? deletedAccountName;
     const entry = entryOf(message, from, addressOf(view, message), state);
@@ -246,7 +246,7 @@ export class HookRunner {
     return `${cluster}-${hook.id}-${time}${sequence}`;
   }
 
-  #note(id: HookId, sequence: number, answer: HookAnswer): void {
+  #note(id: HookId, sequence: number, answer: OutboundAnswer): void {
     const { view, clock, random, counters, logger } = this.#options;
     const hook = view.hook(id);
     if (hook === undefined) return;

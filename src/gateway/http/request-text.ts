@@ -10,8 +10,7 @@ import { halfCharacterIn, parseStrictJson } from '../../protocol/json-scan.ts';
  * that send ISO-8859-1 unasked (PowerShell 5) have put `?` for all that it lacks. Throws CodedError BAD_ENCODING or UNKNOWN_CHARSET.
  */
 export function requestText(contentType: string | undefined, body: Uint8Array): string {
-  const [, quoted, plain] = /;\s*charset\s*=\s*(?:"([^"]*)"|([^\s;]+))/i.exec(contentType ?? '') ?? [];
-  const charset = quoted ?? plain;
+  const charset = charsetOf(contentType);
   try {
     return decodeUnicode(body, charset);
   } catch (error) {
@@ -25,6 +24,11 @@ export function requestText(contentType: string | undefined, body: Uint8Array): 
           : `The body is not ${charset}, which its content type declares.`;
     throw withStatus(new CodedError(code, text, { cause: error }));
   }
+}
+
+export function charsetOf(contentType: string | undefined): string | undefined {
+  const [, quoted, plain] = /;\s*charset\s*=\s*(?:"([^"]*)"|([^\s;]+))/i.exec(contentType ?? '') ?? [];
+  return quoted ?? plain;
 }
 
 /** Undefined: no JSON, or one that `parseStrictJson` refuses. Throws as `requestText` does. */

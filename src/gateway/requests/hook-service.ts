@@ -11,7 +11,7 @@ import type { HookSecrets } from '../secrets/hook-secrets.ts';
 import { addressFault } from './address-fault.ts';
 import type { Propose } from './authentication.ts';
 import { type HookAddressRules, urlFault } from './hook-address.ts';
-import { rejection } from './replies.ts';
+import { receipt, rejection } from './replies.ts';
 
 export interface HookServiceOptions {
   readonly view: ChatView;
@@ -66,7 +66,8 @@ export class HookService {
     const reply = await propose(context, { kind: 'create-hook', to, name, url }, numbering);
     if (reply.kind !== 'receipt' || reply.value.op !== 'create-hook') return reply;
     const { id } = reply.value;
-    return { kind: 'receipt', value: { op: 'create-hook', id, secret: hooks.secrets.secretOf(id) } };
+    const path = url === null ? { path: hooks.secrets.pathOf(id) } : {};
+    return receipt({ op: 'create-hook', id, secret: hooks.secrets.secretOf(id), ...path });
   }
 
   #entry(hook: HookView): HookEntry {

@@ -34,6 +34,15 @@ export class HookSecrets {
     return isSameSecret(shown, this.secretOf(hook));
   }
 
+  /** Of the URL that posts without further proof. Proxies log URLs, so its token does not reveal the secret that signs. */
+  pathOf(hook: HookId): string {
+    return `/hooks/${hook}/${this.#tokenOf(hook)}`;
+  }
+
+  isTokenOf(hook: HookId, shown: string): boolean {
+    return isSameSecret(shown, this.#tokenOf(hook));
+  }
+
   sign(hook: HookId, { id, timestamp, body }: SignedParts): string {
     const mac = createHmac('sha256', this.#bytesOf(hook)).update(`${id}.${timestamp}.`).update(body);
     return scheme + mac.digest('base64');
@@ -45,6 +54,13 @@ export class HookSecrets {
     if (!isNow) return false;
     const wanted = this.sign(hook, parts);
     return signatures.split(' ').some((signature) => isSameSecret(signature, wanted));
+  }
+
+  #tokenOf(hook: HookId): string {
+    return createHmac('sha256', this.#clusterKey)
+      .update(`conclave webhook path ${hook}`)
+      .digest('hex')
+      .slice(0, 40);
   }
 
   #bytesOf(hook: HookId): Buffer {

@@ -84,6 +84,12 @@ export const botChanges = {
         description:
           'Of the Standard Webhooks form (`whsec_…`): signs what goes out, opens or signs what comes in.',
       }),
+      path: Type.Optional(
+        Type.String({
+          description:
+            'After the address of any node: the URL to paste into another service. Keep it secret.',
+        }),
+      ),
     },
     http: {
       route: 'POST /hooks',

@@ -5,8 +5,8 @@ import { limits } from '../../../src/base/limits.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { seededRandom } from '../../../src/base/prng.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
-import type { HookAnswer, HookCall } from '../../../src/gateway/bots/hook-caller.ts';
 import { HookRunner } from '../../../src/gateway/bots/hook-runner.ts';
+import type { OutboundAnswer, OutboundCall } from '../../../src/gateway/http/outbound-caller.ts';
 import { HookSecrets } from '../../../src/gateway/secrets/hook-secrets.ts';
 import { textTo, World } from '../../chat/support/world.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
@@ -18,12 +18,12 @@ interface Attempt {
   readonly atMs: number;
 }
 
-const ends = new WeakMap<AbortSignal, Promise<HookAnswer>>();
+const ends = new WeakMap<AbortSignal, Promise<OutboundAnswer>>();
 
-function failOnAbort(signal: AbortSignal): Promise<HookAnswer> {
+function failOnAbort(signal: AbortSignal): Promise<OutboundAnswer> {
   const known = ends.get(signal);
   if (known !== undefined) return known;
-  const end = new Promise<HookAnswer>((resolve) => {
+  const end = new Promise<OutboundAnswer>((resolve) => {
     signal.addEventListener('abort', () => resolve({ kind: 'failed', fault: 'given up' }));
   });
   ends.set(signal, end);
@@ -42,7 +42,7 @@ function startRunner(hooks = 1, format = 3) {
   const attempts: Attempt[] = [];
   let inFlight = 0;
   const seen = { maxInFlight: 0 };
-  const answers: { of: (attempt: Attempt) => HookAnswer | Promise<HookAnswer> } = {
+  const answers: { of: (attempt: Attempt) => OutboundAnswer | Promise<OutboundAnswer> } = {
     of: () => ({ kind: 'answered', status: 200 }),
   };
   const log = {
@@ -67,8 +67,8 @@ function startRunner(hooks = 1, format = 3) {
     counters: { hookDeliveries: 0, hookFailures: 0 },
     secrets: new HookSecrets(new Uint8Array(32)),
     caller: {
-      call: async ({ body, headers }: HookCall, signal: AbortSignal) => {
-        const { hook, sequence } = JSON.parse(body).data as { hook: number; sequence: number };
+      call: async ({ body, headers }: OutboundCall, signal: AbortSignal) => {
+        const { hook, sequence } = JSON.parse(String(body)).data as { hook: number; sequence: number };
         const attempt = { hook, sequence, id: headers['webhook-id'] ?? '', atMs: clock.monotonicMs() };
         attempts.push(attempt);
         inFlight += 1;

@@ -1,37 +1,52 @@
 /**
- * Sends one request to a webhook's receiver. Connects to the address that was checked after name resolution, so that DNS rebinding has no
+ * Sends one request to a URL that a user gave. Connects to the address that was checked after name resolution, so that DNS rebinding has no
  * effect. Follows no redirects; limited in time and size.
  */
 import { lookup } from 'node:dns';
-import { request as plainRequest } from 'node:http';
+import { type IncomingHttpHeaders, request as plainRequest } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import { KIB } from '../../base/limits.ts';
 import { type HookAddressRules, isPublicAddress, urlFault } from '../requests/hook-address.ts';
 
-export interface HookCall {
+export interface OutboundCall {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
+  /** Absent: a GET. */
+  readonly body?: string | Uint8Array;
+  /** How much of the response to return. Absent: only its status. */
+  readonly keepBytes?: number;
 }
 
-export type HookAnswer =
+export interface OutboundContent {
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+  /** False if the body was longer than `keepBytes`, or broke off. */
+  readonly isComplete: boolean;
+}
+
+export type OutboundAnswer =
   /** `retryAfterMs`: from the receiver's `Retry-After`. */
-  | { readonly kind: 'answered'; readonly status: number; readonly retryAfterMs?: number }
+  | {
+      readonly kind: 'answered';
+      readonly status: number;
+      readonly retryAfterMs?: number;
+      readonly content?: OutboundContent;
+    }
   /** `fault`: short, and without content from the receiver. */
   | { readonly kind: 'failed'; readonly fault: string };
 
-export interface HookCaller {
+export interface OutboundCaller {
   /** Never rejects. */
-  call(call: HookCall, signal: AbortSignal): Promise<HookAnswer>;
+  call(call: OutboundCall, signal: AbortSignal): Promise<OutboundAnswer>;
 }
 
 const timeoutMs = 10_000;
-/** Only the status of the response is used. */
+/** Read, and dropped, of a response whose status alone is used. */
 const maxResponseBytes = 64 * KIB;
 
-export class HttpHookCaller implements HookCaller {
+export class GuardedCaller implements OutboundCaller {
   readonly #clock: Clock;
   readonly #rules: HookAddressRules;
   readonly #resolve: typeof lookup;
@@ -43,18 +58,22 @@ export class HttpHookCaller implements HookCaller {
     this.#resolve = resolve;
   }
 
-  call(call: HookCall, signal: AbortSignal): Promise<HookAnswer> {
+  call(call: OutboundCall, signal: AbortSignal): Promise<OutboundAnswer> {
     // The configuration may have changed since the webhook was created.
     const fault = urlFault(call.url, this.#rules);
     if (fault !== null) return Promise.resolve({ kind: 'failed', fault });
     return new Promise((resolve) => this.#send(call, signal, resolve));
   }
 
-  #send({ url, headers, body }: HookCall, signal: AbortSignal, settle: (answer: HookAnswer) => void): void {
-    const request = url.startsWith('https:') ? secureRequest : plainRequest;
-    const length = { 'content-length': String(Buffer.byteLength(body)) };
+  #send(
+    { url, headers, body, keepBytes }: OutboundCall,
+    signal: AbortSignal,
+    settle: (answer: OutboundAnswer) => void,
+  ): void {
+    const request = new URL(url).protocol === 'https:' ? secureRequest : plainRequest;
+    const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) };
     const sent = request(url, {
-      method: 'POST',
+      method: body === undefined ? 'GET' : 'POST',
       headers: { ...headers, ...length },
       // No reuse: a pooled connection would skip the address check.
       agent: false,
@@ -62,25 +81,40 @@ export class HttpHookCaller implements HookCaller {
       signal,
     });
     const timer = this.#clock.after(timeoutMs, () => sent.destroy(new Error('no answer in time')));
-    const end = (answer: HookAnswer): void => {
+    // Replaced once the status is known: errors in the rest of the response do not undo it.
+    let answerOf = (fault: string): OutboundAnswer => ({ kind: 'failed', fault });
+    const end = (fault: string): void => {
       timer.cancel();
-      settle(answer);
+      settle(answerOf(fault));
+      sent.destroy();
     };
-    let answer: HookAnswer | null = null;
-    // Once the status is known, errors in the rest of the response do not matter.
-    const over = (fault: string): void => end(answer ?? { kind: 'failed', fault });
-    sent.once('error', (error: NodeJS.ErrnoException) => over(error.code ?? error.message));
+    sent.on('error', (error: NodeJS.ErrnoException) => end(error.code ?? error.message));
+    // Without a listener, a switch of protocols ends the request with neither a response nor an error.
+    sent.once('upgrade', (_response, socket) => {
+      socket.destroy();
+      end('status 101');
+    });
     sent.once('response', (response) => {
       const retryAfterMs = retryAfter(response.headers['retry-after'], this.#clock.wallMs());
-      const status = response.statusCode ?? 0;
-      answer = { kind: 'answered', status, ...(retryAfterMs === null ? {} : { retryAfterMs }) };
+      const answer = {
+        kind: 'answered',
+        status: response.statusCode ?? 0,
+        ...(retryAfterMs === null ? {} : { retryAfterMs }),
+      } as const;
+      const chunks: Buffer[] = [];
       let bytes = 0;
+      answerOf = (fault) => {
+        if (keepBytes === undefined) return answer;
+        const kept = Buffer.concat(chunks, Math.min(bytes, keepBytes));
+        return { ...answer, content: { headers: response.headers, body: kept, isComplete: fault === '' } };
+      };
       response.on('data', (chunk: Buffer) => {
+        chunks.push(chunk);
         bytes += chunk.length;
-        if (bytes > maxResponseBytes) sent.destroy(new Error('the answer is too long'));
+        if (bytes > (keepBytes ?? maxResponseBytes)) end('the answer is too long');
       });
-      response.once('end', () => over(''));
-      response.once('error', (error) => over(error.message));
+      response.once('end', () => end(''));
+      response.once('error', (error) => end(error.message));
     });
     sent.end(body);
   }
@@ -99,6 +133,14 @@ export class HttpHookCaller implements HookCaller {
       else callback(null, first.address, isIP(first.address));
     });
   };
+}
+
+export function isSuccess(answer: OutboundAnswer): boolean {
+  return answer.kind === 'answered' && answer.status >= 200 && answer.status < 300;
+}
+
+export function faultOf(answer: OutboundAnswer): string {
+  return answer.kind === 'failed' ? answer.fault : `status ${answer.status}`;
 }
 
 /** Seconds or an HTTP date (RFC 9110, 10.2.3), as milliseconds from now; null when there is neither. */

@@ -4,10 +4,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import t from 'tap';
 import { systemClock } from '../../../src/base/system-clock.ts';
-import { HttpHookCaller, retryAfter } from '../../../src/gateway/bots/hook-caller.ts';
+import { GuardedCaller, retryAfter } from '../../../src/gateway/http/outbound-caller.ts';
 import { isPublicAddress, urlFault } from '../../../src/gateway/requests/hook-address.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
-import { Receiver } from './support/programs.ts';
+import { Receiver } from '../bots/support/programs.ts';
 
 t.test('addresses: only globally reachable ones are public', async (t) => {
   const hidden = [
@@ -56,7 +56,7 @@ const hookCall = (url: string) => ({ url, headers: { 'content-type': 'applicatio
 
 t.test('caller: does not call a name that resolves to a private address', async (t) => {
   const { resolve, times } = resolving(['127.0.0.1', '::1']);
-  const caller = new HttpHookCaller(systemClock, { allowPrivate: false }, resolve);
+  const caller = new GuardedCaller(systemClock, { allowPrivate: false }, resolve);
   const answer = await caller.call(hookCall('https://rebinding.example/'), open);
   t.same(answer, { kind: 'failed', fault: 'no public address' });
   t.equal(times(), 1);
@@ -65,7 +65,7 @@ t.test('caller: does not call a name that resolves to a private address', async 
 t.test('caller: connects to the address that was checked, without a second DNS lookup', async (t) => {
   const receiver = await Receiver.open();
   const { resolve, times } = resolving(['127.0.0.1'], ['192.0.2.1']);
-  const caller = new HttpHookCaller(systemClock, { allowPrivate: true }, resolve);
+  const caller = new GuardedCaller(systemClock, { allowPrivate: true }, resolve);
   const url = receiver.url.replace('127.0.0.1', 'name.example');
   t.same(await caller.call(hookCall(url), open), { kind: 'answered', status: 204 });
   t.equal(times(), 1, 'one DNS lookup');
@@ -75,7 +75,7 @@ t.test('caller: connects to the address that was checked, without a second DNS l
 t.test('caller: returns the status of a redirect and does not follow it', async (t) => {
   const receiver = await Receiver.open();
   receiver.answer = () => 302;
-  const caller = new HttpHookCaller(systemClock, { allowPrivate: true });
+  const caller = new GuardedCaller(systemClock, { allowPrivate: true });
   t.same(await caller.call(hookCall(receiver.url), open), { kind: 'answered', status: 302 });
   t.equal(receiver.received.length, 1);
   await receiver.close();
@@ -95,13 +95,10 @@ t.test(
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     t.teardown(() => server.closeAllConnections());
     const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const caller = new HttpHookCaller(systemClock, { allowPrivate: true });
+    const caller = new GuardedCaller(systemClock, { allowPrivate: true });
     t.same(await caller.call(hookCall(`${address}/endless`), open), { kind: 'answered', status: 200 });
     const clock = new VirtualClock();
-    const silent = new HttpHookCaller(clock, { allowPrivate: true }).call(
-      hookCall(`${address}/silent`),
-      open,
-    );
+    const silent = new GuardedCaller(clock, { allowPrivate: true }).call(hookCall(`${address}/silent`), open);
     await clock.advance(10_000);
     t.same(await silent, { kind: 'failed', fault: 'no answer in time' });
     const abort = new AbortController();

@@ -1,0 +1,74 @@
+/** Reads a body by what it holds, since senders declare it carelessly: `curl -d` calls JSON a form. */
+import { CodedError } from '../../../base/errors.ts';
+import { decodeText } from '../../../base/text-decoding.ts';
+import { charsetOf } from '../../http/request-text.ts';
+import { lines, title } from './markdown.ts';
+import { Payload } from './payload.ts';
+
+const maxFormFields = 100;
+
+/** Rejects with `CodedError` BAD_REQUEST, BAD_ENCODING or UNKNOWN_CHARSET. */
+export async function readPayload(body: Uint8Array, contentType = ''): Promise<Payload> {
+  if (/^multipart\/form-data/i.test(contentType)) return new Payload(await readMultipart(body, contentType));
+  const charset = charsetOf(contentType);
+  const text = decodeText(body, charset).trim();
+  if (text.startsWith('{')) return new Payload(requireJson(text));
+  if (/^text\/plain/i.test(contentType) && !text.startsWith('payload=')) return new Payload({ text });
+  // Scripts write `payload={…}` without escaping its `&`, `+` and `%`.
+  const unescaped = text.startsWith('payload={') ? parseJson(text.slice('payload='.length)) : undefined;
+  if (unescaped !== undefined) return new Payload(unescaped);
+  const fields = text.split('&', maxFormFields).map((pair) => {
+    const [name = ''] = pair.split('=', 1);
+    return [name, decodeField(pair.slice(name.length + 1), charset)] as const;
+  });
+  return new Payload(contentOf(Object.fromEntries(fields)));
+}
+
+/** `URLSearchParams` knows UTF-8 only. */
+function decodeField(value: string, charset: string | undefined): string {
+  const bytes = Buffer.from(value.replaceAll('+', ' '))
+    .toString('latin1')
+    .replace(/%([\da-f]{2})/gi, (_found, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return decodeText(Buffer.from(bytes, 'latin1'), charset);
+}
+
+/** Discord's form with files. An alert must not be lost for the graph that comes with it, so the message names what is missing. */
+async function readMultipart(body: Uint8Array, contentType: string): Promise<unknown> {
+  const form = await new Response(body, { headers: { 'content-type': contentType } })
+    .formData()
+    .catch((cause: unknown) => {
+      throw new CodedError('BAD_REQUEST', 'The body is no multipart form.', { cause });
+    });
+  const message = contentOf(Object.fromEntries(form));
+  const notes = [...form.values()].flatMap((value) =>
+    typeof value === 'string' ? [] : `(file not stored: ${title(value.name)})`,
+  );
+  if (notes.length === 0) return message;
+  return { ...Object(message), content: lines(new Payload(message).text('content', 'text'), notes) };
+}
+
+function contentOf(form: Readonly<Record<string, unknown>>): unknown {
+  const json = form.payload ?? form.payload_json;
+  return typeof json === 'string' ? requireJson(json) : form;
+}
+
+function requireJson(text: string): unknown {
+  const value = parseJson(text);
+  if (value === undefined) throw new CodedError('BAD_REQUEST', 'The body is no JSON.');
+  return value;
+}
+
+/** Undefined: no JSON. Takes line breaks and tabs within strings, which shell scripts put there. */
+function parseJson(text: string): unknown {
+  let isInString = false;
+  const escaped = text.replace(/\\.|["\p{Cc}]/gu, (found) => {
+    if (found === '"') isInString = !isInString;
+    return isInString && found < ' ' ? JSON.stringify(found).slice(1, -1) : found;
+  });
+  try {
+    return JSON.parse(escaped);
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}

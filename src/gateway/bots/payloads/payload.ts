@@ -1,0 +1,54 @@
+/** JSON of another service. Services add, drop and retype fields, so a field that is missing or of another type reads as empty. */
+export class Payload {
+  readonly #value: unknown;
+
+  constructor(value: unknown) {
+    this.#value = value;
+  }
+
+  /** `path`: keys with dots between them; empty for the value itself. */
+  at(path: string): Payload {
+    return new Payload(this.#read(path));
+  }
+
+  has(path: string): boolean {
+    return (this.#read(path) ?? null) !== null;
+  }
+
+  is(path: string, value: boolean | string = true): boolean {
+    return this.#read(path) === value;
+  }
+
+  /** The first of these fields that holds a text, a number or a boolean. */
+  text(...paths: readonly string[]): string {
+    return paths.map((path) => textOf(this.#read(path))).find((text) => text !== '') ?? '';
+  }
+
+  list(path: string): readonly Payload[] {
+    const value = this.#read(path);
+    return Array.isArray(value) ? value.map((item) => new Payload(item)) : [];
+  }
+
+  /** The keys of an object with their texts. */
+  entries(path: string): readonly (readonly [string, string])[] {
+    const value = this.#read(path);
+    return isObject(value) ? Object.entries(value).map(([key, inner]) => [key, textOf(inner)]) : [];
+  }
+
+  #read(path: string): unknown {
+    let value = this.#value;
+    for (const key of path === '' ? [] : path.split('.')) {
+      value = isObject(value) && Object.hasOwn(value, key) ? value[key] : undefined;
+    }
+    return value;
+  }
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null;
+}
+
+function textOf(value: unknown): string {
+  if (typeof value === 'string') return value.replace(/\r\n?/g, '\n');
+  return typeof value === 'number' || typeof value === 'boolean' ? String(value) : '';
+}
