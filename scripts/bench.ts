@@ -3,16 +3,22 @@
  * failure, 64 for a wrong command line, 130 after Ctrl-C.
  */
 import '../src/cli/program/require-node.ts';
+import { writeFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
+import { CodedError } from '../src/base/errors.ts';
 import { programCommand } from '../src/base/package-files.ts';
-import type { Program } from '../src/cli/program/arguments.ts';
+import type { Arguments, Program } from '../src/cli/program/arguments.ts';
 import { chromiumPath, lacksChromium } from '../test/harness/chromium.ts';
-import type { RealCluster } from '../test/harness/real-cluster.ts';
+import type { RealCluster, RealClusterOptions } from '../test/harness/real-cluster.ts';
+import { compare, comparisonTable } from './support/bench/comparison.ts';
+import { comparisonPicture } from './support/bench/comparison-picture.ts';
 import { conclaveTarget } from './support/bench/conclave-target.ts';
 import { measureFootprint } from './support/bench/footprint.ts';
-import { type BenchRow, runBench } from './support/bench/run.ts';
+import { findPeer, PeerClusters, peerSystems } from './support/bench/peer-targets.ts';
+import { type BenchPlan, type BenchRow, runBench } from './support/bench/run.ts';
 import { measureScroll } from './support/bench/scroll.ts';
 import { measureSearch, type SearchRow } from './support/bench/search-load.ts';
+import { formatFacts } from './support/bench/table.ts';
 import { filesystemOf } from './support/filesystem.ts';
 import { readCommandLine, runToEnd, withCluster } from './support/program.ts';
 
@@ -27,6 +33,9 @@ const program: Program = {
       value: 'R',
       help: 'send to a group of R readers on one node; counts messages that all have',
     },
+    { name: 'peers', help: 'in turns with etcd and nats-server, where they are installed' },
+    { name: 'rounds', value: 'N', help: 'with --peers: measurements of each; the median counts (default 3)' },
+    { name: 'picture', value: 'FILE', help: 'with --peers: also write a chart as SVG' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
     { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
     { name: 'search', value: 'M', help: 'without a cluster: search among M messages' },
@@ -37,16 +46,19 @@ const program: Program = {
 };
 
 const levels = [1, 16, 64, 256, 1_024];
+const peerLevels = [1, 64, 256, 1_024];
 const fanOutLevels = [1, 16];
 const warmUpMs = 1_000;
 
-const { numbers, json, isIdle } = readCommandLine(program, (args) => ({
-  isIdle: args.has('idle'),
+const { numbers, json, mode, picture } = readCommandLine(program, (args) => ({
+  mode: modeOf(args),
+  picture: args.text('picture'),
   numbers: {
     'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
     scroll: args.integer('scroll', 100, 100_000) ?? 0,
     search: args.integer('search', 1_000, 10_000_000) ?? 0,
     'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
+    rounds: args.integer('rounds', 1, 99) ?? 3,
     seconds: args.integer('seconds', 1, 3_600) ?? 5,
     connections: args.integer('connections', 1, 64) ?? 4,
     bytes: args.integer('bytes', 1, 8_000) ?? 200,
@@ -56,18 +68,84 @@ const { numbers, json, isIdle } = readCommandLine(program, (args) => ({
 
 const readers = numbers['fan-out'];
 
-await runToEnd(async () => {
-  if (numbers.search > 0) return await searchOnly();
-  if (numbers.scroll > 0) return await scrollOnly();
-  if (isIdle) return await idleOnly();
-  const result = await withCluster({ label: 'bench', logLevel: 'warn' }, measureAll, () => false);
+const load = { connections: numbers.connections, valueBytes: numbers.bytes, readers };
+
+await runToEnd(mode);
+
+function modeOf(args: Arguments): () => Promise<number> {
+  const modes = {
+    'fan-out': throughputOnly,
+    peers: peersOnly,
+    idle: idleOnly,
+    scroll: scrollOnly,
+    search: searchOnly,
+  };
+  const isGiven = (name: string): boolean => args.has(name) || args.text(name) !== undefined;
+  const [first, second] = Object.entries(modes).filter(([name]) => isGiven(name));
+  if (first && second) throw new CodedError('USAGE', `--${first[0]} and --${second[0]} exclude each other`);
+  const stray = isGiven('peers') ? undefined : ['rounds', 'picture'].find(isGiven);
+  if (stray !== undefined) throw new CodedError('USAGE', `--${stray} needs --peers`);
+  return first?.[1] ?? throughputOnly;
+}
+
+function onCluster<Result>(
+  work: (cluster: RealCluster) => Promise<Result>,
+  options: RealClusterOptions = {},
+): Promise<Result> {
+  return withCluster({ label: 'bench', logLevel: 'warn', ...options }, work, () => false);
+}
+
+function planOf(all: readonly number[]): BenchPlan {
+  const inFlight = numbers['in-flight'] === 0 ? all : [numbers['in-flight']];
+  return { inFlight, warmUpMs, measureMs: 1_000 * numbers.seconds };
+}
+
+async function describeMachine(cluster: RealCluster) {
+  return {
+    nodeVersion: process.version,
+    cores: cpus().length,
+    cpu: cpus()[0]?.model ?? 'unknown',
+    filesystem: await filesystemOf(cluster.root),
+  };
+}
+
+async function throughputOnly(): Promise<number> {
+  const result = await onCluster(measureAll);
   if (json) console.log(JSON.stringify(result));
   return 0;
-});
+}
+
+async function peersOnly(): Promise<number> {
+  const installed = peerSystems.flatMap((system) => {
+    const path = findPeer(system);
+    if (path === undefined)
+      console.error(`${system.program} is not on PATH (Debian package ${system.debianPackage})`);
+    return path === undefined ? [] : { system, path };
+  });
+  if (installed.length === 0) throw new Error('There is nothing to compare with.');
+  const { rounds, seconds } = numbers;
+  const { systems, ...about } = await onCluster(async (cluster) => {
+    const peers = new PeerClusters(cluster.root);
+    try {
+      const targets = [conclaveTarget(cluster, load)];
+      for (const { system, path } of installed) targets.push(await peers.start(system, path, load));
+      const figures = await compare(targets, planOf(peerLevels), rounds);
+      return { ...load, rounds, seconds, ...(await describeMachine(cluster)), systems: figures };
+    } finally {
+      await peers.stop();
+    }
+  });
+  console.log(
+    json ? JSON.stringify({ ...about, systems }) : `${formatFacts(about)}\n\n${comparisonTable(systems)}`,
+  );
+  const caption = `${about.valueBytes} bytes each; nodes and load share ${about.cores} cores (${about.cpu}). JetStream does not sync.`;
+  if (picture !== undefined) await writeFile(picture, comparisonPicture(systems, caption));
+  return 0;
+}
 
 async function idleOnly(): Promise<number> {
   const measure = (cluster: RealCluster) => measureFootprint(cluster, 2 * numbers.seconds);
-  const figures = await withCluster({ label: 'bench', logLevel: 'warn' }, measure, () => false);
+  const figures = await onCluster(measure);
   if (json) {
     console.log(JSON.stringify(figures));
     return 0;
@@ -88,9 +166,8 @@ async function idleOnly(): Promise<number> {
 async function scrollOnly(): Promise<number> {
   const path = chromiumPath();
   if (path === null) throw new Error(lacksChromium);
-  const options = { label: 'bench', logLevel: 'warn' } as const;
   const measure = (cluster: RealCluster) => measureScroll(cluster, path, numbers.scroll, 2 * numbers.seconds);
-  const figures = await withCluster(options, measure, () => false);
+  const figures = await onCluster(measure);
   if (json) {
     console.log(JSON.stringify(figures));
     return 0;
@@ -120,11 +197,7 @@ function formatMs(value: number): string {
 }
 
 async function measureAll(cluster: RealCluster) {
-  const target = conclaveTarget(cluster, {
-    connections: numbers.connections,
-    valueBytes: numbers.bytes,
-    readers,
-  });
+  const target = conclaveTarget(cluster, load);
   const about = {
     target: target.name,
     durability: target.durability,
@@ -132,22 +205,16 @@ async function measureAll(cluster: RealCluster) {
     connections: numbers.connections,
     valueBytes: numbers.bytes,
     ...(readers > 0 ? { readers } : {}),
-    nodeVersion: process.version,
-    cores: cpus().length,
-    cpu: cpus()[0]?.model ?? 'unknown',
     fsync: true,
-    filesystem: await filesystemOf(cluster.root),
+    ...(await describeMachine(cluster)),
   };
   if (!json) console.log(head(about));
-  const all = readers > 0 ? fanOutLevels : levels;
-  const inFlight = numbers['in-flight'] === 0 ? all : [numbers['in-flight']];
-  const plan = { inFlight, warmUpMs, measureMs: 1_000 * numbers.seconds };
+  const plan = planOf(readers > 0 ? fanOutLevels : levels);
   const rows = await runBench(target, plan, (row) => (json ? undefined : console.log(line(row))));
   return { ...about, rows };
 }
 
 function head(about: Readonly<Record<string, string | number | boolean>>): string {
-  const facts = Object.entries(about).map(([name, value]) => `  ${name.padEnd(14)} ${value}`);
   const columns = [
     'in flight',
     'msg/s',
@@ -159,7 +226,7 @@ function head(about: Readonly<Record<string, string | number | boolean>>): strin
     'cpu s/10k',
     ...(readers > 0 ? ['deliveries/s'] : []),
   ];
-  return [...facts, '', columns.map((name) => name.padStart(12)).join('')].join('\n');
+  return [formatFacts(about), '', columns.map((name) => name.padStart(12)).join('')].join('\n');
 }
 
 function line(row: BenchRow): string {

@@ -1,11 +1,8 @@
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
-import type { BenchTarget } from './target.ts';
+import type { BenchTarget, LoadSettings } from './target.ts';
 
 /** Three Conclave nodes, used through the client library. With readers, messages go to a group of all readers. */
-export function conclaveTarget(
-  cluster: RealCluster,
-  load: { readonly connections: number; readonly valueBytes: number; readonly readers: number },
-): BenchTarget {
+export function conclaveTarget(cluster: RealCluster, load: LoadSettings): BenchTarget {
   return {
     name: 'conclave',
     driver: load.readers > 0 ? 'fan-out' : 'conclave',
@@ -13,6 +10,5 @@ export function conclaveTarget(
     pids: () => cluster.runningIds.map((id) => cluster.process(id).pid),
     durability:
       'written through to the disks of a majority (O_DSYNC), deduplicated by session and number, applied, receipted',
-    report: () => cluster.reportAll(),
   };
 }

@@ -11,6 +11,8 @@ const mostSamples = 4_000_000;
 const drivers: Readonly<Record<DriverName, () => Promise<{ readonly openDriver: OpenDriver }>>> = {
   conclave: () => import('./conclave-driver.ts'),
   'fan-out': () => import('./fan-out-driver.ts'),
+  etcd: () => import('./etcd-driver.ts'),
+  jetstream: () => import('./jetstream-driver.ts'),
 };
 
 let driver: LoadDriver | undefined;

@@ -33,37 +33,50 @@ export async function runBench(
   plan: BenchPlan,
   tell: (row: BenchRow) => void,
 ): Promise<BenchRow[]> {
-  const child = new LoadChild();
+  const load = new LoadGenerator(target);
   try {
-    await child.ask({ kind: 'open', driver: target.driver, settings: target.settings }, 'opened');
-    // A warm-up for the compilers on both sides, which would otherwise slow down the first row.
-    await measure(child, target, { inFlight: [], warmUpMs: 0, measureMs: settleMs }, settleInFlight);
+    await load.open();
     const rows: BenchRow[] = [];
     for (const inFlight of plan.inFlight) {
-      const row = await measure(child, target, plan, inFlight);
+      const row = await load.measure(inFlight, plan);
       tell(row);
       rows.push(row);
     }
     return rows;
   } finally {
-    child.end();
+    load.close();
   }
 }
 
-async function measure(
-  child: LoadChild,
-  target: BenchTarget,
-  plan: BenchPlan,
-  inFlight: number,
-): Promise<BenchRow> {
-  const { warmUpMs, measureMs } = plan;
-  await child.ask({ kind: 'measure', inFlight, warmUpMs, measureMs }, 'begun');
-  const before = await serverCpu(target);
-  const measured = await child.next('measured');
-  const after = await serverCpu(target);
-  const used = after.map((cpuMs, at) => difference(cpuMs, before[at] ?? null));
-  const all = used.reduce<number | null>((sum, ms) => (sum === null || ms === null ? null : sum + ms), 0);
-  return rowOf(inFlight, measured, used, all);
+/** A child process that puts load on one target. Always call `close`. */
+export class LoadGenerator {
+  readonly #child = new LoadChild();
+  readonly #target: BenchTarget;
+
+  constructor(target: BenchTarget) {
+    this.#target = target;
+  }
+
+  async open(): Promise<void> {
+    const { driver, settings } = this.#target;
+    await this.#child.ask({ kind: 'open', driver, settings }, 'opened');
+    // A warm-up for the compilers on both sides, which would otherwise slow down the first row.
+    await this.measure(settleInFlight, { warmUpMs: 0, measureMs: settleMs });
+  }
+
+  async measure(inFlight: number, { warmUpMs, measureMs }: Omit<BenchPlan, 'inFlight'>): Promise<BenchRow> {
+    await this.#child.ask({ kind: 'measure', inFlight, warmUpMs, measureMs }, 'begun');
+    const before = await serverCpu(this.#target);
+    const measured = await this.#child.next('measured', measureMs);
+    const after = await serverCpu(this.#target);
+    const used = after.map((cpuMs, at) => difference(cpuMs, before[at] ?? null));
+    const all = used.reduce<number | null>((sum, ms) => (sum === null || ms === null ? null : sum + ms), 0);
+    return rowOf(inFlight, measured, used, all);
+  }
+
+  close(): void {
+    this.#child.end();
+  }
 }
 
 function rowOf(
@@ -121,8 +134,11 @@ class LoadChild {
     return this.next(kind);
   }
 
-  async next<Kind extends Answer['kind']>(kind: Kind): Promise<Extract<Answer, { kind: Kind }>> {
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), patienceMs);
+  async next<Kind extends Answer['kind']>(
+    kind: Kind,
+    expectedMs = 0,
+  ): Promise<Extract<Answer, { kind: Kind }>> {
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), expectedMs + patienceMs);
     try {
       while (this.#answers.length === 0 && !this.#ended) {
         await new Promise<void>((resolve) => {

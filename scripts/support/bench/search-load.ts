@@ -105,7 +105,7 @@ function documentAt(id: number, random: Random): SearchDocument {
   const isDirect = id % 2 === 0;
   const scopes = isDirect ? [`a${random.below(accounts)}`, `a${random.below(accounts)}`] : [`g${group}`];
   const conversation = isDirect ? `d:${scopes[0]}:${scopes[1]}` : `g:${group}`;
-  return { id, conversation, sequence: id, text: words.join(' '), scopes };
+  return { id, conversation, sequence: id, sentMs: id, text: words.join(' '), scopes };
 }
 
 function rank(random: Random): number {

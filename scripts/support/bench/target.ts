@@ -11,12 +11,13 @@ export interface BenchTarget {
   pids(): readonly number[];
   /** Describes what makes an acknowledged write durable. */
   readonly durability: string;
-  /** State of the servers, for failure reports. */
-  report(): string;
 }
 
-export interface DriverSettings {
+export interface DriverSettings extends LoadSettings {
   readonly nodes: readonly { readonly host: string; readonly port: number }[];
+}
+
+export interface LoadSettings {
   readonly connections: number;
   readonly valueBytes: number;
   /** Connections that receive each message; 0 without this measurement. */
@@ -24,7 +25,7 @@ export interface DriverSettings {
 }
 
 /** A driver of the load child, which lists them. */
-export type DriverName = 'conclave' | 'fan-out';
+export type DriverName = 'conclave' | 'fan-out' | 'etcd' | 'jetstream';
 
 export type OpenDriver = (settings: DriverSettings) => Promise<LoadDriver>;
 
