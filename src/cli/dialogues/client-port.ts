@@ -47,6 +47,8 @@ export class ClientPort implements DialectPort {
   readonly files: FileTransfers;
   /** Code for all later registrations. */
   invitation: string | null = null;
+  /** Runs after a login, before the first message is shown. */
+  beforeMessages: (() => Promise<void>) | null = null;
   readonly #options: ClientPortOptions;
   /** Messages wait for it. */
   #loginReply: Promise<void> | null = null;
@@ -70,8 +72,11 @@ export class ClientPort implements DialectPort {
   async ask(request: ClientRequest, format: Format): Promise<Answer> {
     if (!isLogin(request)) return this.#answer(request, format);
     const answered = this.#answer(request, format);
-    this.#loginReply = answered.then(() => undefined);
+    this.#loginReply = answered.then(({ reply }) =>
+      reply.kind === 'receipt' ? this.beforeMessages?.() : undefined,
+    );
     const answer = await answered;
+    await this.#loginReply;
     this.#loginReply = null;
     if (answer.reply.kind === 'receipt') {
       this.#isGuest = request.op === 'enter-guest';

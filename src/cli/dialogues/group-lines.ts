@@ -1,11 +1,12 @@
 import { groupNameIn } from '../../base/addresses.ts';
+import { escapeLine } from '../../protocol/escape.ts';
 import type { ClientRequest } from '../../protocol/operations.ts';
 import type { GroupEntry, MemberEntry } from '../../protocol/requests.ts';
 
 export const groupHelp: readonly string[] = [
   'g - show the groups; g|#group - who is in it',
   'l|#group - leave it',
-  'g|#group|name|NEW, g|#group|password|TEXT (empty: no password), g|#group|remove|user, g|#group|owner|user, g|#group|delete - manage a group that you own',
+  'g|#group|name|NEW, g|#group|password|TEXT (empty: no password), g|#group|topic|TEXT, g|#group|add|user, g|#group|remove|user, g|#group|owner|user, g|#group|delete - manage a group that you own',
 ];
 
 /** Null: another command. */
@@ -27,6 +28,10 @@ function ownersRequest(group: string, what: string, value: string | undefined): 
       return { op: 'set-group-password', group, ...(value === '' ? {} : { password: value }) };
     case 'name':
       return { op: 'rename-group', group, name: groupNameIn(value) ?? value };
+    case 'topic':
+      return { op: 'describe-group', group, topic: value };
+    case 'add':
+      return { op: 'add-member', group, user: value };
     case 'remove':
       return { op: 'remove-member', group, user: value };
     case 'owner':
@@ -36,13 +41,15 @@ function ownersRequest(group: string, what: string, value: string | undefined): 
   }
 }
 
-export function groupLine({ name, members, closed, joined }: GroupEntry): string {
+export function groupLine({ name, members, closed, joined, private: isPrivate, topic }: GroupEntry): string {
   const facts = [
     ...(members === null ? [] : [`${members} ${members === 1 ? 'member' : 'members'}`]),
     ...(closed ? ['closed'] : []),
+    ...(isPrivate === true ? ['private'] : []),
     ...(joined ? ['joined'] : []),
   ];
-  return facts.length === 0 ? `#${name}` : `#${name} (${facts.join(', ')})`;
+  const line = facts.length === 0 ? `#${name}` : `#${name} (${facts.join(', ')})`;
+  return topic === undefined ? line : `${line}: ${escapeLine(topic)}`;
 }
 
 export function memberLine({ name, online, owner }: MemberEntry): string {

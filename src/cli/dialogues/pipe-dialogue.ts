@@ -9,6 +9,7 @@ import { accountHelp, holdsPassword, parseAccountLine } from './account-lines.ts
 import type { ClientPort } from './client-port.ts';
 import { completePipe } from './completion.ts';
 import { type Completion, type Dialogue, keyboardHelp } from './dialogue.ts';
+import { DisplayNames } from './display-names.ts';
 import { groupHelp, groupLine, memberLine, parseGroupLine } from './group-lines.ts';
 import { type Form, Questions } from './questions.ts';
 import { formatTokenReply, makeToken, parseTokenLine, type TokenLine, tokenHelp } from './token-lines.ts';
@@ -53,6 +54,7 @@ export function pipeDialogueHelp(forPerson: boolean): readonly string[] {
 export class PipeDialogue extends PipeDialect implements Dialogue {
   readonly opening: readonly string[];
   readonly #port: ClientPort;
+  readonly #names: DisplayNames;
   readonly #options: PipeDialogueOptions;
   /** Answers are passwords and are not echoed. */
   readonly #questions = new Questions<ClientRequest | 'differ'>();
@@ -64,7 +66,12 @@ export class PipeDialogue extends PipeDialect implements Dialogue {
     this.#port = port;
     this.#options = options;
     this.opening = pipeDialogueHelp(options.forPerson === true);
-    port.listen((message) => this.formatMessage(message));
+    this.#names = new DisplayNames(port.client);
+    if (options.forPerson === true) {
+      this.#names.follow();
+      port.beforeMessages = () => this.#names.load();
+    }
+    port.listen((message) => this.formatMessage(this.#names.inMessage(message)));
   }
 
   get prompt(): string {
@@ -136,10 +143,10 @@ export class PipeDialogue extends PipeDialect implements Dialogue {
   }
 
   protected override async ask(request: ClientRequest): Promise<Verdict> {
-    const { verdict, reply } = await this.#port.ask(
-      request,
-      (answer) => listOf(answer) ?? formatPipeReply(request, answer, this.#options),
-    );
+    const { verdict, reply } = await this.#port.ask(request, (answer) => {
+      const shown = this.#names.inReply(answer);
+      return listOf(shown) ?? formatPipeReply(request, shown, this.#options);
+    });
     if (request.op === 'history') await this.#showedHistory(request, reply);
     if (request.op === 'login' && reply.kind === 'receipt') await this.#showUnread();
     return verdict;
@@ -182,7 +189,8 @@ export class PipeDialogue extends PipeDialect implements Dialogue {
 
   async #conversations(): Promise<Verdict> {
     const request = { op: 'conversations' } as const;
-    const { verdict } = await this.#port.ask(request, (reply) => {
+    const { verdict } = await this.#port.ask(request, (answer) => {
+      const reply = this.#names.inReply(answer);
       const isList = reply.kind === 'receipt' && reply.value.op === 'conversations';
       if (!isList) return formatPipeReply(request, reply, this.#options);
       const conversations = reply.value.conversations.filter(({ lastSequence }) => lastSequence > 0);
@@ -216,10 +224,18 @@ function listOf(reply: Reply): readonly string[] | null {
   return value.op === 'members' ? [...value.members.map(memberLine), pipeListEnd] : null;
 }
 
-function conversationLine({ conversation, name, unread, others, lastSequence }: ConversationEntry): string {
+function conversationLine({
+  conversation,
+  name,
+  unread,
+  others,
+  lastSequence,
+  people,
+}: ConversationEntry): string {
   const marks = [
     // Several conversations may have this name.
     ...(name === deletedAccountName ? [`6|${conversation}`] : []),
+    ...(people === undefined ? [] : [`with ${people.join(', ')}`]),
     ...(unread > 0 ? [`${unread} unread`] : []),
     ...(others !== null && others.read >= lastSequence && unread === 0 ? ['read by all'] : []),
   ];

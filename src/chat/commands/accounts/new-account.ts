@@ -37,5 +37,6 @@ export function createAccount(context: Context, data: NewAccount): Account {
   };
   context.tables.accounts.add(account);
   context.emit({ kind: 'account-registered', account: id, name });
+  if (displayName !== null) context.emit({ kind: 'changed', change: { what: 'person', account: id } });
   return account;
 }
