@@ -11,6 +11,7 @@ import { RealCluster } from '../harness/real-cluster.ts';
 import { until } from '../harness/until.ts';
 import { useAccess, useAccounts, useNodes } from './support/api-administration.ts';
 import { Person } from './support/api-person.ts';
+import { usePrivateGroup, useProfiles, useThreads } from './support/api-teamwork.ts';
 import { DocumentedApi, needsLogin, readDocument } from './support/documented-api.ts';
 import { fileTimeoutMs } from './support/file-timeout.ts';
 
@@ -187,6 +188,10 @@ t.test('groups: they can be created, joined, transferred, renamed, closed, left 
   await bob.get('deleteGroup', { params: crew });
   t.equal((await bob.ask('deleteGroup', { params: crew })).json.code, 'UNKNOWN_GROUP');
 });
+
+t.test('profiles: others see status and picture', (t) => useProfiles(t, ann, bob));
+t.test('private groups: a link lets somebody in until it is revoked', (t) => usePrivateGroup(t, ann, bob));
+t.test('threads: an unnamed conversation has threads, pins and preferences', (t) => useThreads(t, ann, bob));
 
 t.test('files: a file uploaded through two nodes is sent and fetched, whole and by range', async (t) => {
   const file = makeFile(chunkBytes + 100);

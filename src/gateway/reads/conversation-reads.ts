@@ -100,6 +100,8 @@ export class ConversationReads {
     return own.map((conversation) => {
       const { id, kind, firstSequence, lastSequence, lastIndex } = conversation;
       const read = conversation.read(account);
+      let firstUnread = read + 1;
+      while (this.#view.threads.rootOf(id, firstUnread) !== undefined) firstUnread += 1;
       const preferences = this.#view.preferences.of(account, id);
       return {
         conversation: id,
@@ -115,6 +117,7 @@ export class ConversationReads {
           kind === 'lobby' && read === 0
             ? 0
             : lastSequence - read - this.#view.threads.repliesAfter(id, read),
+        ...(firstUnread > read + 1 && firstUnread <= lastSequence ? { firstUnread } : {}),
         others: othersOf(conversation, account),
         ...this.#peopleOf(conversation, account),
         ...(preferences === undefined ? {} : { preferences }),

@@ -284,6 +284,9 @@ const conversation = closed({
   read: upTo('read'),
   /** Messages behind the last one read or written by oneself, without replies in threads. */
   unread: Type.Integer(),
+  firstUnread: Type.Optional(
+    Type.Integer({ description: 'Sequence of the first of them, if it is not `read` + 1.' }),
+  ),
   people: Type.Optional(Type.Array(text, { description: 'The others in an unnamed conversation.' })),
   preferences: Type.Optional(preferences),
   /** Null where nobody else is, and in a group of more than a hundred. */

@@ -35,9 +35,9 @@ t.test('pipe: answers registration with the exact reply lines', async (t) => {
   t.same(await client.exchange('1|bob|other'), ['Account bob already exists!']);
   t.same(await client.exchange('1|BOB|other'), ['Account BOB already exists!']);
   t.same(await client.exchange('1|b|pw'), [badName]);
-  t.same(await client.exchange('1|aaaaaaaaaaaaaaaaaaaaa|pw'), [badName]);
+  t.same(await client.exchange('1|aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa|pw'), [badName]);
   t.same(await client.exchange('1|bö|pw'), [badName]);
-  t.same(await client.exchange('1|bo-b|pw'), [badName]);
+  t.same(await client.exchange('1|bob-|pw'), [badName]);
   t.match(await client.exchange('1|bob2|'), [/^Error WEAK_PASSWORD: /]);
   t.match(await client.exchange(`1|bob2|${'p'.repeat(limits.passwordBytes + 1)}`), [/^Error TOO_LONG: /]);
   t.same(await client.exchange('1|bars|p|w|'), ['New account created! User ID: bars. Please log in.']);

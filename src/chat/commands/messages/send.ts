@@ -187,7 +187,9 @@ function addToThread(
   const { accounts, threads } = tables;
   const { id } = conversation;
   const addressed =
-    threads.of(id, root) === undefined ? [reply.rootAuthor, ...reply.mentioned] : reply.mentioned;
+    threads.of(id, root) === undefined
+      ? [reply.rootAuthor, ...participantsOf(conversation), ...reply.mentioned]
+      : reply.mentioned;
   threads.reply(root, message);
   threads.follow(id, root, message.from, message.sequence);
   for (const account of addressed) {
@@ -196,6 +198,12 @@ function addToThread(
       threads.follow(id, root, account, message.sequence - 1);
     }
   }
+}
+
+/** In direct and unnamed conversations, every thread concerns everybody. */
+function participantsOf(conversation: Conversation): Iterable<AccountId> {
+  if (conversation.kind === 'direct') return conversation.members;
+  return conversation.kind === 'group' && conversation.visibility === 'unnamed' ? conversation.members() : [];
 }
 
 function post(
@@ -219,7 +227,9 @@ function post(
     body: command.body,
     sentMs: entry.wallMs,
   };
-  tables.conversations.append(conversation, message, encodeMessage(message), root === null);
+  // Neither a reply in a thread nor a webhook's message shows that its sender has read the conversation.
+  const isFromHook = entry.format >= 5 && command.body.kind === 'text' && command.body.via !== undefined;
+  tables.conversations.append(conversation, message, encodeMessage(message), root === null && !isFromHook);
   if (root !== null && command.thread !== undefined) {
     addToThread(context, conversation, root, message, command.thread);
   }
