@@ -15,7 +15,7 @@ export interface Released {
 }
 
 /** The commit of each released data format. */
-export const releases = { 2: '2c923fe', 3: '3ba1ba9' } as const;
+export const releases = { 2: '2c923fe', 3: '3ba1ba9', 4: '5804d6b' } as const;
 
 /** Within the checkout, so that its packages are found. Null without the history, as in a shallow clone. */
 export async function released(commit: string): Promise<Released | null> {
