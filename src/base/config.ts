@@ -1,5 +1,5 @@
 /** Schema of `cluster.config.json`. Every key except `nodes` has a default; unknown keys are errors. */
-import { KindGuard, type Static, type TSchema, Type } from '@sinclair/typebox';
+import { FormatRegistry, KindGuard, type Static, type TSchema, Type } from '@sinclair/typebox';
 import { Value, type ValueError, ValuePointer } from '@sinclair/typebox/value';
 import { CodedError } from './errors.ts';
 import { parseJsonText } from './json-text.ts';
@@ -17,14 +17,19 @@ import {
 const port = Type.Integer({ minimum: 1, maximum: 65_535 });
 const closed = { additionalProperties: false };
 
+const serverNameFormat = 'a name with a dot, such as chat.example.org';
+FormatRegistry.Set(serverNameFormat, (text) => /^[\w-]+(\.[\w-]+)+$/.test(text));
+
 const listenerSchema = Type.Object(
   {
     dialect: Type.Union(
-      ['pipe', 'messenger', 'slash', 'words', 'registry'].map((name) => Type.Literal(name)),
+      ['pipe', 'messenger', 'slash', 'words', 'registry', 'irc'].map((name) => Type.Literal(name)),
     ),
     port,
     /** Messenger dialect: allow clients to request a connection back to their address. */
     dialBack: Type.Boolean({ default: false }),
+    /** No TLS on this port, which is then bound to the loopback address. */
+    plainText: Type.Optional(Type.Boolean()),
   },
   closed,
 );
@@ -154,6 +159,33 @@ export const configSchema = Type.Object(
       },
       { ...closed, default: {} },
     ),
+    previews: Type.Object(
+      {
+        /** Nodes fetch title and picture of linked pages. Default: false; true in the demonstration profile. */
+        enabled: Type.Optional(Type.Boolean()),
+        /** Also from private addresses and over plain HTTP: every user can then read titles of internal pages. */
+        allowPrivate: Type.Boolean({ default: false }),
+      },
+      { ...closed, default: {} },
+    ),
+    push: Type.Object(
+      {
+        /** Web Push to browsers that subscribe. */
+        enabled: Type.Boolean({ default: true }),
+        /** Where push services reach the operator. Default: the first of `origins`, else the node's host. */
+        contact: Type.Optional(
+          Type.String({ pattern: '^(mailto:[^\\s]+|https://[A-Za-z0-9][A-Za-z0-9.-]*(/[^\\s]*)?)$' }),
+        ),
+      },
+      { ...closed, default: {} },
+    ),
+    irc: Type.Object(
+      {
+        /** The server name of all nodes. Clients tell it from a nick by its dot. Default: `irc.` and the cluster's name. */
+        name: Type.Optional(Type.String({ format: serverNameFormat, maxLength: 63 })),
+      },
+      { ...closed, default: {} },
+    ),
     limits: Type.Object(
       {
         /** Block accounts after repeated wrong passwords. Default: true; false in the demonstration profile. */
@@ -169,6 +201,8 @@ export const configSchema = Type.Object(
         registrationsPerAddress: Type.Optional(Type.Integer({ minimum: 0, maximum: 100_000 })),
         /** Slash dialect: minimum time between two messages to the lobby. Default: 3000; 0 in the demonstration profile. */
         broadcastMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 3_600_000 })),
+        /** Lines per second of an IRC connection, after a burst of four times as many; 0: unlimited. Default: 10; 0 in the demonstration profile. */
+        ircLines: Type.Optional(Type.Integer({ minimum: 0, maximum: 100_000 })),
         /** Time to complete a line, before login. */
         halfLineMs: Type.Integer({ minimum: 100, maximum: 600_000, default: 10_000 }),
         /** Idle timeout of connections before login. */

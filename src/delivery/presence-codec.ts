@@ -31,6 +31,8 @@ export type PresenceFrame =
       readonly count: number;
       readonly checksum: number;
     }
+  /** Soft state of a gateway, which validates it. Earlier versions ignore it. */
+  | { readonly kind: 'note'; readonly note: unknown }
   /** Requests the list. */
   | { readonly kind: 'ask' }
   /** An account connected to the sending node is typing. */
@@ -50,6 +52,7 @@ export function decodePresence(bytes: Uint8Array): PresenceFrame | null {
   const field = new Map<string, unknown>(Object.entries(value));
   if (field.get('v') !== version) return null;
   if (field.get('kind') === 'ask') return { kind: 'ask' };
+  if (field.get('kind') === 'note') return { kind: 'note', note: field.get('note') };
   if (field.get('kind') === 'typing') return decodeTyping(field);
   const [epoch, sequence] = [field.get('epoch'), field.get('sequence')];
   if (!isCount(epoch) || !isCount(sequence)) return null;

@@ -122,7 +122,7 @@ export class RemoteList {
   }
 
   /** False when the list must be requested again. */
-  receive(frame: Exclude<PresenceFrame, { kind: 'ask' | 'typing' }>, nowMs: number): boolean {
+  receive(frame: Exclude<PresenceFrame, { kind: 'ask' | 'typing' | 'note' }>, nowMs: number): boolean {
     this.lastReceivedMs = nowMs;
     switch (frame.kind) {
       case 'list':

@@ -3,6 +3,7 @@
  * that missed something requests the list again.
  */
 import type { Clock, Timer } from '../base/clock.ts';
+import { Listeners } from '../base/listeners.ts';
 import type { Random } from '../base/prng.ts';
 import type { AccountId, ConversationId } from '../chat/vocabulary/types.ts';
 import type { PeerBus } from '../replication/ports/engine.ts';
@@ -40,7 +41,8 @@ export class Presence {
   #gathering: Timer | null = null;
   #digest: Timer | null = null;
   #malformed = 0;
-  readonly #changeListeners = new Set<() => void>();
+  readonly #changeListeners = new Listeners<[accounts: readonly AccountId[] | null]>();
+  readonly #noteListeners = new Listeners<[note: unknown]>();
   readonly #leaveListeners = new Set<(account: AccountId) => void>();
   readonly #typingListeners = new Set<(account: AccountId, conversation: ConversationId) => void>();
 
@@ -86,10 +88,19 @@ export class Presence {
     return all.sort((a, b) => a.sinceMs - b.sinceMs || a.account - b.account);
   }
 
-  /** Calls the listener when the set of online accounts may have changed. */
-  onChange(listener: () => void): () => void {
-    this.#changeListeners.add(listener);
-    return () => this.#changeListeners.delete(listener);
+  /** Calls the listener with the accounts that may have come online or gone offline; null: any account. */
+  onChange(listener: (accounts: readonly AccountId[] | null) => void): () => void {
+    return this.#changeListeners.add(listener);
+  }
+
+  /** For notes of other nodes. */
+  onNote(listener: (note: unknown) => void): () => void {
+    return this.#noteListeners.add(listener);
+  }
+
+  /** Sends JSON to the other nodes, without retries. */
+  announceNote(note: object): void {
+    this.#broadcast({ kind: 'note', note });
   }
 
   /** Calls the listener when an account's last connection to this node has closed. */
@@ -140,12 +151,8 @@ export class Presence {
     this.#remotes.clear();
   }
 
-  #changed(): void {
-    for (const listener of [...this.#changeListeners]) listener();
-  }
-
   #touch(account: AccountId): void {
-    this.#changed();
+    this.#changeListeners.notify([account]);
     this.#touched.add(account);
     if (this.#gathering !== null) return;
     this.sendChanges();
@@ -224,8 +231,9 @@ export class Presence {
   }
 
   #forget(remote: RemoteList): void {
+    const accounts = remote.list().map(([account]) => account);
     remote.forget();
-    this.#changed();
+    this.#changeListeners.notify(accounts);
   }
 
   #remote(node: number): RemoteList {
@@ -266,6 +274,10 @@ export class Presence {
       this.#sendList(node);
       return;
     }
+    if (frame.kind === 'note') {
+      this.#noteListeners.notify(frame.note);
+      return;
+    }
     if (frame.kind === 'typing') {
       for (const listener of [...this.#typingListeners]) listener(frame.account, frame.conversation);
       return;
@@ -273,7 +285,8 @@ export class Presence {
     const now = this.#clock.monotonicMs();
     const remote = this.#remote(node);
     const complete = remote.receive(frame, now);
-    if (frame.kind !== 'digest') this.#changed();
+    if (frame.kind === 'list' || !complete) this.#changeListeners.notify(null);
+    else if (frame.kind === 'delta') this.#changeListeners.notify([...frame.up, ...frame.down]);
     if (complete || now - remote.askedMs < askMs) return;
     remote.askedMs = now;
     this.#bus.sendTo(node, encodePresence({ kind: 'ask' }));

@@ -1,7 +1,6 @@
 /** One node's gateway with its ports: line dialects, HTTP and WebSocket. */
 
 import { randomBytes } from 'node:crypto';
-import type { WebSocket } from 'ws';
 import { assert } from '../base/assert.ts';
 import { atMost, type Timer } from '../base/clock.ts';
 import { isLocalOnly, isLoopback, listenHost, nodeConfig } from '../base/config.ts';
@@ -12,20 +11,13 @@ import type { Material } from '../tls/material.ts';
 import type { MaterialSource } from '../tls/transport-security.ts';
 import { api } from './api/api.ts';
 import { Bots, type BotsOptions } from './bots/bots.ts';
-import type { Admission } from './connections/address-limits.ts';
 import { listen } from './connections/listen.ts';
 import { TrustedProxies } from './connections/trusted-proxies.ts';
 import { Edge } from './edge.ts';
 import { Downloads } from './files/downloads.ts';
 import type { GatewayOptions } from './gateway-options.ts';
 import { buildHttp } from './http-port.ts';
-import { ChatPort } from './lines/chat-port.ts';
-import { Dialects, type Listener, sharedListener } from './lines/dialects/dialects.ts';
-import { asDialect } from './lines/errors.ts';
-import { FrameLines } from './lines/frame-lines.ts';
-import { GroupPorts } from './lines/group-ports.ts';
-import { LineConnection } from './lines/line-connection.ts';
-import { UpgradeDetector } from './lines/upgrade-detector.ts';
+import { LinePorts } from './line-ports.ts';
 import { AuditLog } from './operations/audit-log.ts';
 import { ClusterView } from './operations/cluster-view.ts';
 import { Metrics } from './operations/metrics.ts';
@@ -53,14 +45,9 @@ export class Gateway {
   readonly #bots: Bots;
   readonly #metrics: Metrics;
   readonly #clusterView: ClusterView;
-  readonly #dialects: Dialects;
   readonly #proxies: TrustedProxies;
   readonly #auditLog: AuditLog;
-  /** Line connections over WebSockets of the HTTP port. */
-  readonly #frameLines = new Set<LineConnection>();
-  #stopping = false;
-  readonly #chatPorts: readonly { readonly port: number; readonly server: ChatPort }[];
-  readonly #groupPorts: GroupPorts;
+  readonly #lines: LinePorts;
   readonly #http: ReturnType<typeof buildHttp>;
 
   constructor(options: GatewayOptions) {
@@ -89,9 +76,13 @@ export class Gateway {
     });
     this.#clusterView = this.#buildClusterView();
     this.#proxies = new TrustedProxies(options.config.trustedProxies);
-    this.#dialects = this.#buildDialects();
-    this.#chatPorts = this.#buildChatPorts();
-    this.#groupPorts = this.#buildGroupPorts();
+    this.#lines = new LinePorts({
+      ...options,
+      edge: this.#edge,
+      proxies: this.#proxies,
+      tls: this.#tlsOf('chat'),
+      origins: () => this.#origins(),
+    });
     this.#http = this.#buildHttp();
   }
 
@@ -105,29 +96,20 @@ export class Gateway {
     const self = nodeConfig(this.#options.config, this.#options.node);
     const { httpPort } = self;
     const host = listenHost(self);
-    const bound: number[] = [];
-    for (const { server, port } of this.#chatPorts) bound.push(await server.listen(host, port));
+    const [chatPort = 0, ...listenerPorts] = await this.#lines.listen();
     await this.#http.ready();
     const http = await listen(this.#http.server, host, httpPort, 'HTTP port');
-    const [chatPort = 0, ...listenerPorts] = bound;
-    this.#groupPorts.start();
+    this.#lines.start(listenerPorts);
     this.#bots.start();
-    this.#logSlashPorts(host, listenerPorts);
     return { chatPort, httpPort: http, listenerPorts };
   }
 
   /** Stops reading requests, answers the running ones, then closes all connections. The engine must still run. */
   async stop(): Promise<void> {
-    this.#stopping = true;
-    for (const lines of this.#frameLines) lines.stop();
-    const lines = [
-      ...this.#chatPorts.map(({ server }) => server.stop()),
-      this.#groupPorts.stop(),
-      ...[...this.#frameLines].map(({ closed }) => closed),
-    ];
-    await this.#bounded(Promise.all([this.#edge.leave(), this.#bots.stop(), ...lines]));
+    await this.#bounded(Promise.all([this.#edge.leave(), this.#bots.stop(), this.#lines.leave()]));
     await this.#closeHttp();
-    await this.#bounded(this.#edge.flush());
+    await this.#bounded(Promise.all([this.#edge.flush(), this.#lines.irc.flush()]));
+    this.#lines.irc.stop();
     this.#edge.stop();
     this.#metrics.stop();
     this.#clusterView.stop();
@@ -151,94 +133,13 @@ export class Gateway {
     return atMost(this.#options.clock, limits.operationMs, work);
   }
 
-  #buildChatPorts(): readonly { readonly port: number; readonly server: ChatPort }[] {
-    const { config, node } = this.#options;
-    const { chatPort, listeners } = nodeConfig(config, node);
-    const shared = this.#chatPortOptions();
-    const open = this.#dialects.at(sharedListener);
-    const upgrades = new UpgradeDetector({ ...shared, origins: () => this.#origins() });
-    return [
-      { port: chatPort, server: new ChatPort({ ...shared, dialect: null, open }) },
-      ...listeners.map(({ dialect, port, dialBack }) => ({
-        port,
-        server: new ChatPort({
-          ...shared,
-          dialect: asDialect(dialect),
-          upgrades: asDialect(dialect) === 'slash' ? upgrades : null,
-          open: this.#dialects.at({ ...fixedListener, dialBack }),
-        }),
-      })),
-    ];
-  }
-
-  #chatPortOptions() {
-    const { config, clock, logger } = this.#options;
-    const { counters, service } = this.#edge;
-    const { addresses } = service;
-    const tls = this.#tlsOf('chat');
-    const proxies = this.#proxies;
-    return { clock, logger, counters, addresses, timeouts: config.limits, tls, upgrades: null, proxies };
-  }
-
-  #buildGroupPorts(): GroupPorts {
-    const { config, node, clock, logger, view } = this.#options;
-    const host = listenHost(nodeConfig(config, node));
-    const open = (group: string): ChatPort =>
-      new ChatPort({
-        ...this.#chatPortOptions(),
-        dialect: 'registry',
-        open: this.#dialects.at({ ...fixedListener, group }),
-      });
-    return new GroupPorts({ clock, logger, view, host, open });
-  }
-
-  /** Clients of the slash dialect look for this log line. */
-  #logSlashPorts(host: string, ports: readonly number[]): void {
-    const { config, node, logger } = this.#options;
-    const scheme = isPlainText(config, 'chat') ? 'ws' : 'wss';
-    for (const [at, { dialect }] of nodeConfig(config, node).listeners.entries()) {
-      if (dialect !== 'slash') continue;
-      logger.info({}, `WebSocket server started and listening on ${scheme}://${host}:${ports[at]}`);
-    }
-  }
-
-  #buildDialects(): Dialects {
-    const { config, node, clock, logger, view } = this.#options;
-    const { service, delivery, counters } = this.#edge;
-    const { host, chatPort } = nodeConfig(config, node);
-    const { revealUnknownUser, broadcastMs } = policyOf(config);
-    return new Dialects(
-      { clock, service, delivery, counters, logger, view },
-      { clock, revealUnknownUser, broadcastMs, home: { host, port: chatPort } },
-    );
-  }
-
-  #openSlash(socket: WebSocket, address: string, admission: Admission): void {
-    const { clock, config } = this.#options;
-    const { counters } = this.#edge;
-    counters.chatConnections += 1;
-    const lines = new LineConnection(new FrameLines(socket, clock, address), {
-      clock,
-      timeouts: config.limits,
-      dialect: 'slash',
-      open: this.#dialects.at(fixedListener),
-      admission,
-    });
-    this.#frameLines.add(lines);
-    if (this.#stopping) lines.stop();
-    void lines.closed.then(() => {
-      counters.chatConnections -= 1;
-      this.#frameLines.delete(lines);
-    });
-  }
-
   /** With the alarms of the gateway. */
   #status(): EngineStatus {
     const { engine, security } = this.#options;
     const status = engine.status();
     const alarms = [
       ...(security?.alarms() ?? []),
-      ...this.#groupPorts.alarms(),
+      ...this.#lines.alarms(),
       ...this.#bots.alarms(),
       ...this.#edge.service.addresses.refusals.alarms(),
     ];
@@ -296,7 +197,7 @@ export class Gateway {
       origins: () => this.#origins(),
       greeting: this.#greeting(),
       admit: (address) => this.#edge.admit(address),
-      onSlash: (socket, address, admission) => this.#openSlash(socket, address, admission),
+      onSlash: (socket, address, admission) => this.#lines.openSlash(socket, address, admission),
       onSocket: (socket, address, admission) => this.#edge.openNative(socket, address, admission),
       operationsToken: this.#operationsToken(),
       operators,
@@ -343,8 +244,6 @@ export class Gateway {
     return operationsToken(operatorKey);
   }
 }
-
-const fixedListener: Listener = { ...sharedListener, fixed: true };
 
 /** The secrets of webhooks are derived from the cluster key. */
 function hooksOf({ operatorKey, config }: GatewayOptions): BotsOptions['hooks'] {

@@ -1,4 +1,4 @@
-export type LineDialect = 'messenger' | 'registry' | 'slash' | 'words' | 'pipe';
+export type LineDialect = 'messenger' | 'registry' | 'slash' | 'words' | 'pipe' | 'irc';
 
 const messengerFields = new Set(['USR', 'ADD', 'LOG', 'LOGIN', 'PORT', 'MSG', 'OUT', 'QUIT']);
 
@@ -15,12 +15,15 @@ const registryWords = new Set([
 /** Only with a space behind them. */
 const wordsVerbs = new Set(['register', 'login', 'create-group', 'join-group', 'send-to-group', 'exit']);
 
+const ircWords = new Set(['CAP', 'NICK', 'PASS', 'USER']);
+
 export function detectDialect(firstLine: string): LineDialect {
   const bar = firstLine.indexOf('|');
   if (bar >= 0 && messengerFields.has(firstLine.slice(0, bar))) return 'messenger';
   const space = firstLine.indexOf(' ');
   const word = space < 0 ? firstLine : firstLine.slice(0, space);
   if (registryWords.has(word)) return 'registry';
+  if (ircWords.has(word)) return 'irc';
   if (firstLine.startsWith('/')) return 'slash';
   // An empty line opens the menu of the words dialect.
   if (firstLine === '' || (space >= 0 && wordsVerbs.has(word))) return 'words';

@@ -105,6 +105,7 @@ const moduleOrders: Readonly<Record<string, readonly string[]>> = {
     'requests',
     'native',
     'lines',
+    'irc',
     'http',
     'operations',
     'transfer',

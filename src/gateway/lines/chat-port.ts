@@ -13,7 +13,7 @@ import { ProxyHeaders } from '../connections/proxy-protocol.ts';
 import { refusalText } from '../connections/refusals.ts';
 import { createLineServer } from '../connections/secure-server.ts';
 import { TrustedProxies } from '../connections/trusted-proxies.ts';
-import { errorText } from './errors.ts';
+import { errorText, lineEndOf } from './errors.ts';
 import { FrameLines } from './frame-lines.ts';
 import {
   LineConnection,
@@ -177,7 +177,7 @@ export class ChatPort {
     this.#refused.answer(socket, dialect, (spoken) => {
       // Registry clients compare the whole line.
       const reason = limit === null || spoken === 'registry' ? '' : ` ${refusalText(limit)}`;
-      return `${errorText(spoken, code)}${reason}\n`;
+      return `${errorText(spoken, code)}${reason}${lineEndOf(spoken)}`;
     });
   }
 }

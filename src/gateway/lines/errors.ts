@@ -3,13 +3,17 @@ import { type ErrorCode, errorTable } from '../../base/errors.ts';
 import type { LineDialect } from '../../protocol/detect.ts';
 import { formatPipeError } from '../../protocol/pipe-errors.ts';
 
-const dialects: readonly LineDialect[] = ['pipe', 'messenger', 'slash', 'words', 'registry'];
+const dialects: readonly LineDialect[] = ['pipe', 'messenger', 'slash', 'words', 'registry', 'irc'];
 
 /** The configuration has checked the name. */
 export function asDialect(name: string): LineDialect {
   const dialect = dialects.find((known) => known === name);
   assert(dialect !== undefined, 'a configured dialect is a known one');
   return dialect;
+}
+
+export function lineEndOf(dialect: LineDialect): string {
+  return dialect === 'irc' ? '\r\n' : '\n';
 }
 
 /** An error that any command can meet, in the form of the dialect. */
@@ -26,6 +30,8 @@ export function errorText(dialect: LineDialect, code: ErrorCode): string {
       return text;
     case 'registry':
       return 'FAILED';
+    case 'irc':
+      return `ERROR :Closing Link: ${text}`;
     default:
       unreachable(dialect);
   }

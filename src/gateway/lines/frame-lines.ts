@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { Line } from '../../protocol/lines.ts';
@@ -5,15 +6,23 @@ import type { NativeSocket } from '../native/native-socket.ts';
 import type { LineReader, LineTransport, Taken } from './line-connection.ts';
 
 const pollMs = 5;
+/** The only subprotocol with binary frames. */
+const binaryProtocol = 'binary.ircv3.net';
+export const ircProtocols = [binaryProtocol, 'text.ircv3.net'];
 
-/** Lines over a WebSocket: one text frame a line, sent without its end and accepted with or without it. */
+interface FrameSocket extends NativeSocket {
+  readonly protocol?: string;
+  send(frame: string | Uint8Array, taken?: (error?: Error) => void): void;
+}
+
+/** Lines over a WebSocket: one frame a line, sent without its end and accepted with or without it. */
 export class FrameLines implements LineTransport {
   readonly address: string | null;
   readonly started = '';
-  readonly #socket: NativeSocket;
+  readonly #socket: FrameSocket;
   readonly #clock: Clock;
 
-  constructor(socket: NativeSocket, clock: Clock, address: string | null) {
+  constructor(socket: FrameSocket, clock: Clock, address: string | null) {
     this.#socket = socket;
     this.#clock = clock;
     this.address = address;
@@ -24,13 +33,18 @@ export class FrameLines implements LineTransport {
   }
 
   read(reader: LineReader): void {
-    this.#socket.on('message', (data, isBinary) => reader.receive([lineOf(String(data), isBinary)]));
+    this.#socket.on('message', (data, isBinary) => {
+      // `ws` has checked the encoding of text frames.
+      const isText = !isBinary || (this.#isBinary && Buffer.isBuffer(data) && isUtf8(data));
+      reader.receive([lineOf(String(data), isText)]);
+    });
     this.#socket.once('close', () => reader.closed());
   }
 
   write(text: string, taken?: Taken): void {
     if (!this.#isOpen) return;
-    const lines = text === '' ? [] : text.replace(/\n$/, '').split('\n');
+    const texts = text === '' ? [] : text.replace(/\r?\n$/, '').split(/\r?\n/);
+    const lines = this.#isBinary ? texts.map((line) => Buffer.from(line)) : texts;
     const last = lines.pop();
     for (const line of lines) this.#socket.send(line);
     if (last === undefined) taken?.();
@@ -65,6 +79,10 @@ export class FrameLines implements LineTransport {
     this.#socket.terminate();
   }
 
+  get #isBinary(): boolean {
+    return this.#socket.protocol === binaryProtocol;
+  }
+
   get #isOpen(): boolean {
     return this.#socket.readyState === this.#socket.OPEN;
   }
@@ -74,10 +92,9 @@ export class FrameLines implements LineTransport {
   }
 }
 
-/** `ws` has checked the encoding of text frames. */
-function lineOf(frame: string, isBinary: boolean): Line {
+function lineOf(frame: string, isText: boolean): Line {
   const text = frame.replace(/\r?\n$/, '');
-  if (isBinary || text.includes('\0')) return { kind: 'bad-encoding', start: '' };
+  if (!isText || text.includes('\0')) return { kind: 'bad-encoding', start: '' };
   return Buffer.byteLength(text) > limits.lineBytes
     ? { kind: 'too-long', start: '' }
     : { kind: 'line', text };

@@ -3,7 +3,7 @@ import type { ErrorCode } from '../../base/errors.ts';
 import { detectDialect, invitationTaken, type LineDialect, readInvitation } from '../../protocol/detect.ts';
 import type { Line } from '../../protocol/lines.ts';
 import type { Admission } from '../connections/address-limits.ts';
-import { errorText } from './errors.ts';
+import { errorText, lineEndOf } from './errors.ts';
 
 /** The dialect's part of one connection. No method throws. */
 export interface LineSession {
@@ -12,6 +12,10 @@ export interface LineSession {
   receive(line: string): Promise<void>;
   /** Resolves when the messages missed before a login were written. */
   settled(): Promise<void>;
+  /** Replaces the error line for input that is not a line: BAD_ENCODING, or LINE_TOO_LONG and IDLE, after which the connection closes. */
+  refuse?(code: ErrorCode): Promise<void>;
+  /** The node stops, and the connection closes next. */
+  stopping?(): void;
   /** The connection is gone. */
   close(): void;
 }
@@ -159,7 +163,8 @@ export class LineConnection {
       if (this.#queue.length < readAheadLines && !this.#ended) this.transport.resume();
     }
     if (this.#ended && !this.#closing) {
-      if (!this.#stopping) await this.#session?.settled();
+      if (this.#stopping) this.#session?.stopping?.();
+      else await this.#session?.settled();
       this.end();
     }
     this.#working = false;
@@ -168,11 +173,11 @@ export class LineConnection {
   async #answer(line: Line): Promise<void> {
     switch (line.kind) {
       case 'too-long':
-        this.#refuse('LINE_TOO_LONG', line.start);
+        await this.#refuse('LINE_TOO_LONG', line.start);
         this.end();
         return;
       case 'bad-encoding':
-        this.#refuse('BAD_ENCODING', line.start);
+        await this.#refuse('BAD_ENCODING', line.start);
         return;
       case 'line':
         if (this.#session === null && this.#takeInvitation(line.text)) return;
@@ -197,9 +202,11 @@ export class LineConnection {
   }
 
   /** `start`: first bytes of the refused line. */
-  #refuse(code: ErrorCode, start: string): void {
+  async #refuse(code: ErrorCode, start: string): Promise<void> {
+    if (this.#session?.refuse !== undefined) return this.#session.refuse(code);
     if (start !== '') this.#refusedDialect = detectDialect(start);
-    this.transport.write(`${errorText(this.#dialect ?? this.#refusedDialect, code)}\n`);
+    const dialect = this.#dialect ?? this.#refusedDialect;
+    this.transport.write(errorText(dialect, code) + lineEndOf(dialect));
   }
 
   get #loggedIn(): boolean {
@@ -230,7 +237,7 @@ export class LineConnection {
   }
 
   #endIdle(): void {
-    this.#refuse('IDLE', this.transport.started);
+    void this.#refuse('IDLE', this.transport.started);
     this.end();
   }
 

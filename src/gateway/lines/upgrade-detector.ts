@@ -14,6 +14,8 @@ export interface UpgradeDetectorOptions {
   /** Origins of the members' own pages. WebSockets of other pages are refused. */
   readonly origins: () => readonly string[];
   readonly counters: Pick<Counters, 'badFrames'>;
+  /** Subprotocols to choose from. Default: the client's first. */
+  readonly protocols?: readonly string[];
 }
 
 export interface ProtocolHandlers {
@@ -32,11 +34,18 @@ const requestStart = Buffer.from('GET ');
 export class UpgradeDetector {
   readonly #options: UpgradeDetectorOptions;
   readonly #http: Server;
-  readonly #frames = new WebSocketServer({ noServer: true, clientTracking: false, ...webSocketBounds });
+  readonly #frames: WebSocketServer;
   readonly #pending = new WeakMap<Duplex, ProtocolHandlers['frames']>();
 
   constructor(options: UpgradeDetectorOptions) {
     this.#options = options;
+    this.#frames = new WebSocketServer({
+      noServer: true,
+      clientTracking: false,
+      ...webSocketBounds,
+      handleProtocols: (offered) =>
+        [...offered].find((name) => options.protocols?.includes(name) ?? true) ?? false,
+    });
     this.#http = createServer((_request, response) => {
       response.writeHead(426, { connection: 'close', upgrade: 'websocket' }).end();
     });

@@ -5,7 +5,7 @@ import { SlashDialect } from '../../../dialects/slash.ts';
 import { WordsDialect } from '../../../dialects/words.ts';
 import type { LineDialect } from '../../../protocol/detect.ts';
 import type { Address } from '../../../protocol/registry.ts';
-import type { OpenSession } from '../line-connection.ts';
+import type { LineConnection, LineSession, OpenSession } from '../line-connection.ts';
 import { type Dialect, DialectSession, type SessionDependencies } from './dialect-session.ts';
 import { MessengerDialect } from './messenger.ts';
 import { RegistryDialect } from './registry.ts';
@@ -16,6 +16,8 @@ export interface DialectOptions {
   readonly broadcastMs: number;
   /** Address of this node's chat port. */
   readonly home: Address;
+  /** IRC has a session of its own. */
+  readonly irc: { open(connection: LineConnection): LineSession };
 }
 
 /** Properties of a listener that its connections depend on. */
@@ -42,12 +44,14 @@ export class Dialects {
   /** For the connections of one listener. */
   at(listener: Listener): OpenSession {
     return (name, connection) =>
-      new DialectSession(this.#dependencies, connection, name, (session) =>
-        this.#open(name, session, listener),
-      );
+      name === 'irc'
+        ? this.#options.irc.open(connection)
+        : new DialectSession(this.#dependencies, connection, name, (session) =>
+            this.#open(name, session, listener),
+          );
   }
 
-  #open(name: LineDialect, session: DialectSession, listener: Listener): Dialect {
+  #open(name: Exclude<LineDialect, 'irc'>, session: DialectSession, listener: Listener): Dialect {
     const { clock, revealUnknownUser, broadcastMs, home } = this.#options;
     switch (name) {
       case 'pipe':

@@ -1,0 +1,132 @@
+/** Lists of groups and of people. */
+import { isGroupAddress } from '../../../base/addresses.ts';
+import { isGlob, matchesGlob } from '../../../chat/names/glob.ts';
+import { foldName } from '../../../chat/names/names.ts';
+import type { Account } from '../../../chat/vocabulary/types.ts';
+import type { GroupView } from '../../../chat/vocabulary/view.ts';
+import { type Outgoing, wordsOf } from '../../../protocol/irc/message.ts';
+import { type Channel, channelOf, membersOf, namesLines, prefixOf } from '../channel-lines.ts';
+import { Failure } from '../refusals.ts';
+import type { User } from '../user.ts';
+import type { Commands } from './command.ts';
+import { findChannel, isReadable } from './parameters.ts';
+
+/** Each is compared with every group. */
+const listConditions = 32;
+
+export const listCommands: Commands = {
+  NAMES: {
+    usage: '<#group>',
+    help: 'Lists the members of a group, or who is online in the lobby.',
+    readsState: true,
+    async run(user, { params: [target = '*'] }) {
+      const channel = findChannel(user, target);
+      if (channel === undefined) user.output.replyNumeric('endOfNames', [target]);
+      else await user.output.replyAll(namesLines(user.network, user.output, channel));
+    },
+  },
+  LIST: {
+    usage: '[<mask> | !<mask> | ><members> | <<members>][,…]',
+    help: 'Lists groups.',
+    readsState: true,
+    run: (user, { params: [conditions = ''] }) =>
+      user.output.replyAll(groupLines(user, wordsOf(foldName(conditions), ','))),
+  },
+  WHO: {
+    usage: '<#group, nick or mask> [%<fields>[,<token>]]',
+    help: 'Lists people. G marks those who are away or offline.',
+    readsState: true,
+    run: (user, { params: [mask = '*', options = ''] }) =>
+      user.output.replyAll(whoLines(user, mask, options)),
+  },
+};
+
+export function sharedGroups({ network, account }: User, other: Account): readonly GroupView[] {
+  return network.view
+    .conversationsOf(other.id)
+    .filter((conversation) => conversation.kind === 'group')
+    .filter((group) => group.includes(account.id));
+}
+
+function* groupLines(user: User, conditions: readonly string[]): Generator<Outgoing> {
+  const { network, output, account } = user;
+  if (conditions.length > listConditions)
+    throw new Failure('INVALID_PARAMS', `At most ${listConditions} conditions are allowed.`);
+  const masks = conditions.filter((condition) => !/^[!<>]/.test(condition));
+  for (const group of [...network.view.groups()]) {
+    if (!group.isVisibleTo(account.id)) continue;
+    const { name, topic } = channelOf(network, group);
+    const folded = foldName(name);
+    const isShown = isReadable(user, group);
+    const members = isShown ? group.memberCount : 0;
+    if (masks.length > 0 && !masks.some((mask) => matchesGlob(folded, mask))) continue;
+    if (conditions.some((condition) => excludes(condition, folded, members))) continue;
+    yield output.numeric('list', [name, String(members)], isShown ? topic : '');
+  }
+  yield output.numeric('endOfList');
+}
+
+function excludes(condition: string, name: string, members: number): boolean {
+  const operand = condition.slice(1);
+  if (condition.startsWith('>')) return members <= Number(operand);
+  if (condition.startsWith('<')) return members >= Number(operand);
+  return condition.startsWith('!') && matchesGlob(name, operand);
+}
+
+function* whoLines(user: User, mask: string, options: string): Generator<Outgoing> {
+  const channel = findChannel(user, mask);
+  const [flags = '', fields] = options.split('%');
+  // The flag `o` asks for IRC operators.
+  if (!flags.includes('o')) {
+    const accounts = channel === undefined ? matchPeople(user, mask) : membersOf(user.network, channel);
+    for (const account of accounts) yield whoLine(user, account, channel, fields);
+  }
+  yield user.output.numeric('endOfWho', [mask]);
+}
+
+/** A nick finds any account; a mask finds those who are online and visible. */
+function matchPeople(user: User, mask: string): readonly Account[] {
+  const { directory } = user.network;
+  if (isGroupAddress(mask)) return [];
+  if (!isGlob(mask)) return [directory.find(mask)].filter((account) => account !== undefined);
+  const pattern = foldName(mask);
+  const isVisible = (account: Account): boolean =>
+    !directory.notes.of(account.id).isInvisible ||
+    account.id === user.account.id ||
+    sharedGroups(user, account).length > 0;
+  return directory
+    .online()
+    .filter((account) => matchesGlob(foldName(account.name), pattern) && isVisible(account));
+}
+
+/** `whox`: the letters of the wanted fields, perhaps with a comma and a token. */
+function whoLine(
+  { network, output }: User,
+  account: Account,
+  channel: Channel | undefined,
+  whox: string | undefined,
+): Outgoing {
+  const { directory } = network;
+  const [letters = '', token = '0'] = (whox ?? 'cuhsnf').split(',');
+  // In the order of the WHOX specification.
+  const fields = {
+    t: token,
+    c: channel?.name ?? '*',
+    u: directory.userPart(account),
+    i: '255.255.255.255',
+    h: network.name,
+    s: network.serverName,
+    n: account.name,
+    f:
+      (directory.awayText(account) === undefined ? 'H' : 'G') +
+      (channel === undefined ? '' : prefixOf(channel, account)),
+    d: '0',
+    l: '0',
+    a: account.kind === 'guest' ? '0' : account.name,
+    o: 'n/a',
+  };
+  const params = Object.entries(fields).flatMap(([letter, value]) => (letters.includes(letter) ? value : []));
+  const realName = directory.realName(account);
+  if (whox === undefined) return output.numeric('who', params, `0 ${realName}`);
+  return output.numeric('whox', params, letters.includes('r') ? realName : undefined);
+}

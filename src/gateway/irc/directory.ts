@@ -1,0 +1,121 @@
+import type { Clock, Timer } from '../../base/clock.ts';
+import { Listeners } from '../../base/listeners.ts';
+import type { Account, AccountId } from '../../chat/vocabulary/types.ts';
+import type { ChatView } from '../../chat/vocabulary/view.ts';
+import { type Presence, returnMs } from '../../delivery/presence.ts';
+import { nickOf } from '../../protocol/irc/identifiers.ts';
+import type { Tags } from '../../protocol/irc/message.ts';
+import { preparedName } from '../requests/name-preparation.ts';
+import type { UserNotes } from './user-notes.ts';
+
+export interface DirectoryOptions {
+  readonly clock: Clock;
+  readonly view: ChatView;
+  readonly presence: Presence;
+  readonly notes: UserNotes;
+  readonly host: string;
+}
+
+/** Clients assume this length when they split long messages. */
+const userChars = 10;
+
+/** The `user` of `nick!user@host`, made from any text. */
+export function toUserPart(text: string): string {
+  return text.replace(/[^\w.-]/g, '').slice(0, userChars) || 'user';
+}
+
+/** Accounts as IRC shows them. They go offline `returnMs` late, so that a failover stays invisible. */
+export class Directory {
+  readonly notes: UserNotes;
+  readonly presenceChanges = new Listeners<[account: AccountId]>();
+  readonly #options: DirectoryOptions;
+  /** With the timer of those who have no connection left. */
+  readonly #online = new Map<AccountId, Timer | null>();
+  readonly #unsubscribe: () => void;
+  #peak = 0;
+
+  constructor(options: DirectoryOptions) {
+    const { presence } = options;
+    this.#options = options;
+    this.notes = options.notes;
+    this.#unsubscribe = presence.onChange((accounts) => {
+      const changed = accounts ?? [
+        ...this.#online.keys(),
+        ...presence.online().map(({ account }) => account),
+      ];
+      for (const account of changed) this.#observe(account);
+    });
+  }
+
+  /** `peak`: the most who were online since this node started. */
+  count(): { readonly online: number; readonly invisible: number; readonly peak: number } {
+    let invisible = 0;
+    for (const account of this.#online.keys()) if (this.notes.of(account).isInvisible) invisible += 1;
+    return { online: this.#online.size, invisible, peak: this.#peak };
+  }
+
+  find(nick: string): Account | undefined {
+    return this.#options.view.accountByName(preparedName(nick));
+  }
+
+  isOnline({ id }: Account): boolean {
+    return this.#online.has(id);
+  }
+
+  online(): readonly Account[] {
+    return [...this.#online.keys()].flatMap((id) => this.#options.view.accountById(id) ?? []);
+  }
+
+  /** Undefined for somebody who is not away. */
+  awayText(account: Account): string | undefined {
+    return this.isOnline(account) ? this.notes.of(account.id).away || undefined : 'offline';
+  }
+
+  userPart({ id, name }: Pick<Account, 'id' | 'name'>): string {
+    return this.notes.of(id).user || toUserPart(name);
+  }
+
+  realName({ id, name, displayName }: Account): string {
+    return displayName ?? (this.notes.of(id).realName || name);
+  }
+
+  mask(account: Pick<Account, 'id' | 'name'>): string {
+    return `${nickOf(account.name)}!${this.userPart(account)}@${this.#options.host}`;
+  }
+
+  /** Source and account tag of a line from this user, who may have been deleted. */
+  sender(name: string): { readonly source: string; readonly tags: Tags } {
+    const account = this.#options.view.accountByName(name);
+    const isLoggedIn = account !== undefined && account.kind !== 'guest';
+    return { source: this.mask(account ?? { id: 0, name }), tags: isLoggedIn ? { account: name } : {} };
+  }
+
+  /** Takes an account offline at once. Returns whether it was online. */
+  remove(account: AccountId): boolean {
+    this.#online.get(account)?.cancel();
+    return this.#online.delete(account);
+  }
+
+  stop(): void {
+    this.#unsubscribe();
+    this.notes.stop();
+    for (const timer of this.#online.values()) timer?.cancel();
+  }
+
+  #observe(account: AccountId): void {
+    const { presence, clock } = this.#options;
+    const timer = this.#online.get(account);
+    if (presence.isOnline(account)) {
+      timer?.cancel();
+      this.#online.set(account, null);
+      this.#peak = Math.max(this.#peak, this.#online.size);
+      if (timer === undefined) this.presenceChanges.notify(account);
+    } else if (timer === null) {
+      const goOffline = (): void => {
+        this.remove(account);
+        this.presenceChanges.notify(account);
+      };
+      this.#online.set(account, clock.after(returnMs, goOffline));
+    }
+  }
+}

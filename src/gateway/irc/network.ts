@@ -1,0 +1,32 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { ChatView } from '../../chat/vocabulary/view.ts';
+import type { Counters } from '../connections/counters.ts';
+import type { Delivery } from '../connections/subscription.ts';
+import type { Policy } from '../requests/policy.ts';
+import type { Service } from '../requests/service.ts';
+import type { DeviceCursors } from './device-cursors.ts';
+import type { Directory } from './directory.ts';
+import type { OutageDetector } from './outage-detector.ts';
+
+/** The cluster as an IRC network: what all IRC connections of a node share. */
+export interface Network {
+  /** The cluster's name, which is also the host of every user. */
+  readonly name: string;
+  /** The same on every node. */
+  readonly serverName: string;
+  /** Of this node's HTTP port, for links to files. */
+  readonly origin: string;
+  /** Of one connection; 0: unlimited. */
+  readonly linesPerSecond: number;
+  readonly policy: Policy;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly counters: Counters;
+  readonly view: ChatView;
+  readonly service: Service;
+  readonly delivery: Delivery;
+  readonly directory: Directory;
+  readonly devices: DeviceCursors;
+  readonly outage: OutageDetector;
+}

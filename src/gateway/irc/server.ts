@@ -1,0 +1,186 @@
+import { atMost } from '../../base/clock.ts';
+import { limits } from '../../base/limits.ts';
+import type { Account, AccountId, ChatEvent } from '../../chat/vocabulary/types.ts';
+import type { Capability } from '../../protocol/irc/features.ts';
+import type { Outgoing } from '../../protocol/irc/message.ts';
+import type { Engine, PeerBus } from '../../replication/ports/engine.ts';
+import type { LineConnection, LineSession } from '../lines/line-connection.ts';
+import { awayLine } from './channel-lines.ts';
+import { DeviceCursors } from './device-cursors.ts';
+import { Directory } from './directory.ts';
+import type { Network } from './network.ts';
+import { OutageDetector } from './outage-detector.ts';
+import { IrcSession } from './session.ts';
+import type { User } from './user.ts';
+import { type Invitation, UserNotes } from './user-notes.ts';
+
+export interface IrcServerOptions extends Omit<Network, 'directory' | 'devices' | 'outage'> {
+  readonly engine: Pick<Engine<unknown, ChatEvent>, 'onApplied' | 'onLeader'>;
+  readonly bus: Pick<PeerBus, 'onPeer'>;
+}
+
+/** How long a stopping node waits for the last PONGs. */
+const confirmMs = 500;
+
+/** The IRC connections of one node. Tells them what concerns people and the cluster; conversations reach them through their feeds. */
+export class IrcServer {
+  readonly #network: Network;
+  readonly #sessions = new Set<IrcSession>();
+  /** Display names of those who are online, to tell a new name from other changes of a profile. */
+  readonly #displayNames = new Map<AccountId, string | null>();
+  readonly #unsubscribe: readonly (() => void)[];
+
+  constructor({ engine, bus, ...options }: IrcServerOptions) {
+    const { clock, view, service } = options;
+    const { presence } = options.delivery;
+    const notes = new UserNotes(clock, presence, () => this.#users().map(({ account }) => account.id));
+    const directory = new Directory({ clock, view, presence, notes, host: options.name });
+    const outage = new OutageDetector(clock);
+    this.#network = {
+      ...options,
+      directory,
+      outage,
+      devices: new DeviceCursors(clock, view, service.proposeOwn),
+    };
+    directory.presenceChanges.add((account) => this.#announcePresence(account));
+    notes.awayChanges.add((account) => this.#announceAway(account));
+    notes.invitations.add((invitation) => this.#invite(invitation));
+    outage.changes.add((isDown) => this.#announceOutage(isDown));
+    this.#unsubscribe = [
+      engine.onLeader((leader) => outage.observe(leader)),
+      engine.onApplied(({ events }) => {
+        for (const event of events) this.#observe(event);
+      }),
+      bus.onPeer((_node, isUp) => {
+        if (isUp) notes.repeat();
+      }),
+    ];
+  }
+
+  open(connection: LineConnection): LineSession {
+    const session: IrcSession = new IrcSession(this.#network, connection, () =>
+      this.#sessions.delete(session),
+    );
+    this.#sessions.add(session);
+    return session;
+  }
+
+  /** Before the connections close: ends delivery and stores what each client has, so that its next node repeats nothing. */
+  async leave(): Promise<void> {
+    const { clock, devices } = this.#network;
+    const confirmations = this.#users().flatMap(({ feed, probe }) => {
+      if (probe === null) return [];
+      feed.stop();
+      return probe.confirm();
+    });
+    await atMost(clock, confirmMs, Promise.all(confirmations));
+    await devices.flushWithin(confirmMs);
+  }
+
+  /** After the connections have closed: waits for their logouts and cursors. */
+  async flush(): Promise<void> {
+    await Promise.all([
+      this.#network.devices.flush(),
+      ...Array.from(this.#sessions, (session) => session.ended()),
+    ]);
+  }
+
+  stop(): void {
+    const { directory, devices, outage } = this.#network;
+    for (const unsubscribe of this.#unsubscribe) unsubscribe();
+    for (const part of [directory, devices, outage]) part.stop();
+  }
+
+  #users(): readonly User[] {
+    const users: User[] = [];
+    for (const { user } of this.#sessions) if (user !== null) users.push(user);
+    return users;
+  }
+
+  #observe(event: ChatEvent): void {
+    const { directory, view } = this.#network;
+    if (event.kind === 'account-deleted') {
+      this.#displayNames.delete(event.account);
+      if (directory.remove(event.account)) this.#tellMonitors(event.name, null);
+    } else if (event.kind === 'account-registered') {
+      // Presence from another node may arrive before the account does.
+      const account = view.accountById(event.account);
+      if (account !== undefined && directory.isOnline(account)) this.#announcePresence(account.id);
+    } else if (event.kind === 'changed' && event.change.what === 'person') {
+      this.#announceName(event.change.account);
+    }
+  }
+
+  #announcePresence(id: AccountId): void {
+    const { directory, view } = this.#network;
+    const account = view.accountById(id);
+    if (account === undefined) return;
+    const isOnline = directory.isOnline(account);
+    if (isOnline) this.#displayNames.set(id, account.displayName);
+    else this.#displayNames.delete(id);
+    this.#tellMonitors(account.name, isOnline ? directory.mask(account) : null);
+    this.#tell(this.#neighboursOf(account), 'away-notify', awayLine(this.#network, account));
+  }
+
+  #announceAway(id: AccountId): void {
+    const account = this.#network.view.accountById(id);
+    if (account === undefined || !this.#network.directory.isOnline(account)) return;
+    this.#tell(this.#followersOf(account), 'away-notify', awayLine(this.#network, account));
+  }
+
+  #announceName(id: AccountId): void {
+    const { directory, view } = this.#network;
+    const account = view.accountById(id);
+    if (account === undefined || this.#displayNames.get(id) === account.displayName) return;
+    if (directory.isOnline(account)) this.#displayNames.set(id, account.displayName);
+    const own = this.#users().filter((user) => user.account.id === id && !user.isRenaming);
+    const line = { ...directory.sender(account.name), command: 'SETNAME', text: directory.realName(account) };
+    this.#tell([...own, ...this.#followersOf(account)], 'setname', line);
+  }
+
+  #announceOutage(isDown: boolean): void {
+    const text = isDown
+      ? 'This node cannot reach a majority of the cluster. Messages are refused until it can.'
+      : 'The cluster has a majority again. Messages are accepted.';
+    for (const { output } of this.#users()) output.push(output.notice(text));
+  }
+
+  #invite({ from, to, channel }: Invitation): void {
+    const sender = this.#network.directory.sender(from);
+    for (const { account, output } of this.#users()) {
+      if (account.id === to) output.hint({ ...sender, command: 'INVITE', params: [account.name, channel] });
+    }
+  }
+
+  /** `mask` null: offline. */
+  #tellMonitors(name: string, mask: string | null): void {
+    for (const { output } of this.#users().filter((user) => user.monitors(name))) {
+      output.hint(output.numeric(mask === null ? 'monitorOffline' : 'monitorOnline', [], mask ?? name));
+    }
+  }
+
+  #tell(users: Iterable<User>, capability: Capability, line: Outgoing): void {
+    for (const { output } of users) if (output.has(capability)) output.hint(line);
+  }
+
+  /** Others who share a group with the account. Large groups do not count, as for joins and departures. */
+  #neighboursOf({ id }: Account): readonly User[] {
+    if (this.#sessions.size === 0) return [];
+    const groups = this.#network.view
+      .conversationsOf(id)
+      .filter(
+        (conversation) => conversation.kind === 'group' && conversation.memberCount <= limits.noticeMembers,
+      );
+    return this.#users().filter(
+      ({ account, channels }) => account.id !== id && groups.some((group) => channels.has(group.id)),
+    );
+  }
+
+  #followersOf(account: Account): ReadonlySet<User> {
+    const monitors = this.#users().filter(
+      (user) =>
+        user.account.id !== account.id && user.output.has('extended-monitor') && user.monitors(account.name),
+    );
+    return new Set([...this.#neighboursOf(account), ...monitors]);
+  }
+}
