@@ -98,3 +98,20 @@ export interface ImportReceipt {
   readonly account: AccountId | null;
   readonly conversation: ConversationId | null;
 }
+
+/** What a person or conversation of another system has become here. */
+export interface Origin {
+  /** A UUID, derived from the system and its own id. */
+  readonly origin: string;
+  /** 0 for a conversation. */
+  readonly account: AccountId;
+  /** Empty for a person. */
+  readonly conversation: ConversationId;
+  /** Whom imports have added to the conversation, so that they add nobody again who has left. */
+  readonly members: readonly AccountId[];
+}
+
+export interface ImportsView {
+  /** Unordered. Includes those of deleted accounts and groups. */
+  origins(): Iterable<Origin>;
+}
