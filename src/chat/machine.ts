@@ -60,6 +60,7 @@ export interface ChatApplied {
 
 export class ChatMachine implements ChatView {
   readonly files: ChatView['files'];
+  readonly imports: ChatView['imports'];
   readonly details: ChatView['details'];
   readonly threads: ChatView['threads'];
   readonly profiles: ChatView['profiles'];
@@ -73,6 +74,7 @@ export class ChatMachine implements ChatView {
   constructor(bounds: TableBounds = {}) {
     this.#tables = createTables(this.#changes, bounds);
     this.files = this.#tables.files;
+    this.imports = this.#tables.imports;
     this.details = this.#tables.details;
     this.threads = this.#tables.threads;
     this.profiles = this.#tables.profiles;
@@ -190,6 +192,10 @@ export class ChatMachine implements ChatView {
       if (reset.codeHash === codeHash && reset.untilMs > this.#clusterMs) return reset;
     }
     return undefined;
+  }
+
+  hasReset(account: AccountId): boolean {
+    return (this.#tables.resets.get(account)?.untilMs ?? 0) > this.#clusterMs;
   }
 
   actions(): readonly ActionRecord[] {

@@ -2,6 +2,7 @@
 import { CodedError } from '../base/errors.ts';
 import { devicesRow, profileRow } from './accounts/profiles.ts';
 import { lobbyId } from './conversations/conversation.ts';
+import { importTicketRow, originRow } from './conversations/imports.ts';
 import { preferencesRow } from './conversations/preferences.ts';
 import {
   administratorInvitationRow,
@@ -75,6 +76,8 @@ const kinds = {
   identities: identityRow,
   details: detailsRow,
   threads: threadRow,
+  origins: originRow,
+  importTickets: importTicketRow,
   profiles: profileRow,
   devices: devicesRow,
   preferences: preferencesRow,

@@ -11,6 +11,7 @@ import { Conversations } from './conversations/conversations.ts';
 import { Details } from './conversations/details.ts';
 import { defaultFileBounds, type FileBounds, Files } from './conversations/files.ts';
 import { Hooks } from './conversations/hooks.ts';
+import { Imports } from './conversations/imports.ts';
 import { MemberPreferences } from './conversations/preferences.ts';
 import { Retention } from './conversations/retention.ts';
 import { Senders } from './conversations/senders.ts';
@@ -57,6 +58,7 @@ export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
     retention: new Retention(changes),
     details: new Details(changes),
     threads: new Threads(changes),
+    imports: new Imports(changes),
     profiles: new Profiles(changes),
     preferences: new MemberPreferences(changes),
   };
@@ -90,6 +92,7 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   }
   tables.details.restore(rows.details);
   tables.threads.restore(rows.threads);
+  tables.imports.restore(rows.origins, rows.importTickets);
   tables.profiles.restore(rows.profiles, rows.devices);
   tables.preferences.restore(rows.preferences);
 }

@@ -10,6 +10,7 @@ import type { Conversations } from '../conversations/conversations.ts';
 import type { Details } from '../conversations/details.ts';
 import type { Files } from '../conversations/files.ts';
 import type { Hooks } from '../conversations/hooks.ts';
+import type { Imports } from '../conversations/imports.ts';
 import type { MemberPreferences } from '../conversations/preferences.ts';
 import type { Retention } from '../conversations/retention.ts';
 import type { Senders } from '../conversations/senders.ts';
@@ -39,6 +40,7 @@ export interface Tables {
   readonly senders: Senders;
   readonly sessions: Sessions;
   readonly files: Files;
+  readonly imports: Imports;
   readonly leases: Leases;
   readonly lastLogins: TableOf<typeof lastLoginRow>;
   readonly attempts: Attempts;

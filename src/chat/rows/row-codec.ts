@@ -50,6 +50,8 @@ export const rowPrefix = {
   /** `k/<account>/<key>` */
   keyedAnswer: 'k/',
   tombstone: 'x/',
+  origin: 'O/',
+  importTicket: 'K/',
   token: 'p/',
   administrator: 'o/',
   action: 'j/',

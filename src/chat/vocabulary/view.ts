@@ -4,6 +4,7 @@ import type { AmendedMessage, AmendmentHead } from './amendment-types.ts';
 import type { FileId, FileReference, ManifestAddress, UploadLease } from './file-types.ts';
 import type { DetailsView, GroupAddress, Visibility } from './group-types.ts';
 import type { HookId, HookView } from './hook-types.ts';
+import type { ImportsView } from './import-types.ts';
 import type { PreferencesView, ProfilesView } from './profile-types.ts';
 import type { RetentionData } from './retention-types.ts';
 import type { ThreadsView } from './thread-types.ts';
@@ -43,6 +44,8 @@ export interface ChatView {
   lastSeenMs(account: AccountId): number | null;
   /** A valid code for a new password. */
   resetByHash(codeHash: string): { readonly account: AccountId } | undefined;
+  /** Whether the account has a valid code for a new password. */
+  hasReset(account: AccountId): boolean;
   /** Administrative actions, oldest first. */
   actions(): readonly ActionRecord[];
   hook(id: HookId): HookView | undefined;
@@ -93,6 +96,7 @@ export interface ChatView {
   /** Number of messages that the account has sent. */
   sentBy(account: AccountId): number;
   readonly files: FilesView;
+  readonly imports: ImportsView;
   readonly details: DetailsView;
   readonly threads: ThreadsView;
   readonly profiles: ProfilesView;
