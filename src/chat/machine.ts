@@ -65,6 +65,7 @@ export class ChatMachine implements ChatView {
   readonly threads: ChatView['threads'];
   readonly profiles: ChatView['profiles'];
   readonly preferences: ChatView['preferences'];
+  readonly push: ChatView['push'];
   readonly #changes = new ChangeSet((stream) => this.#dropConversation(stream));
   readonly #tables: Tables;
   #clusterMs = 0;
@@ -79,6 +80,7 @@ export class ChatMachine implements ChatView {
     this.threads = this.#tables.threads;
     this.profiles = this.#tables.profiles;
     this.preferences = this.#tables.preferences;
+    this.push = this.#tables.push;
   }
 
   /** Answers any bytes. An exception is a bug and must stop the node. */

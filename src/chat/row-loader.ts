@@ -1,6 +1,7 @@
 /** Decodes stored rows. Rows of one kind may need those of another, so all are decoded before any is used. */
 import { CodedError } from '../base/errors.ts';
 import { devicesRow, profileRow } from './accounts/profiles.ts';
+import { pushCursorRow, pushSubscriptionRow } from './accounts/push-subscriptions.ts';
 import { lobbyId } from './conversations/conversation.ts';
 import { importTicketRow, originRow } from './conversations/imports.ts';
 import { preferencesRow } from './conversations/preferences.ts';
@@ -68,6 +69,8 @@ const kinds = {
   amendmentHeads: amendmentHeadRow,
   amendedMessages: amendedMessageRow,
   hooks: hookRow,
+  pushSubscriptions: pushSubscriptionRow,
+  pushCursors: pushCursorRow,
   retention: retentionRow,
   lastLogins: lastLoginRow,
   disabled: disabledRow,

@@ -4,6 +4,7 @@ import { Attempts } from './accounts/attempts.ts';
 import { Invitations } from './accounts/invitations.ts';
 import { Leases } from './accounts/leases.ts';
 import { Profiles } from './accounts/profiles.ts';
+import { PushSubscriptions } from './accounts/push-subscriptions.ts';
 import { Tokens } from './accounts/tokens.ts';
 import type { Tables } from './commands/context.ts';
 import { Amendments } from './conversations/amendments.ts';
@@ -55,6 +56,7 @@ export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
     keyedAnswers: new KeyedAnswers(changes, bounds),
     amendments: new Amendments(changes),
     hooks: new Hooks(changes),
+    push: new PushSubscriptions(changes),
     retention: new Retention(changes),
     details: new Details(changes),
     threads: new Threads(changes),
@@ -86,6 +88,7 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   tables.keyedAnswers.restore(rows.keyedAnswers);
   tables.amendments.restore(rows.amendmentHeads, rows.amendedMessages);
   tables.hooks.restore(rows.hooks);
+  tables.push.restore(rows.pushSubscriptions, rows.pushCursors);
   tables.retention.restore(rows.retention);
   for (const { conversation, firstSequence } of rows.retention) {
     tables.conversations.byId(conversation)?.cutFront(firstSequence);

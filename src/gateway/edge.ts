@@ -31,6 +31,7 @@ import { NativeSession } from './native/native-session.ts';
 import type { NativeSocket } from './native/native-socket.ts';
 import type { SearchPort } from './reads/message-search.ts';
 import type { HookServiceOptions } from './requests/hook-service.ts';
+import type { OutboundPorts } from './requests/outbound-service.ts';
 import { policyOf } from './requests/policy.ts';
 import { SeenRecorder } from './requests/seen-recorder.ts';
 import { Service } from './requests/service.ts';
@@ -56,6 +57,8 @@ export interface EdgeOptions {
   readonly hasher: Hasher;
   /** Absent: no webhooks. */
   readonly hooks?: HookServiceOptions['hooks'];
+  /** Absent: no previews and no push. */
+  readonly outbound?: OutboundPorts;
   /** Returns `count` bytes of a cryptographic generator. */
   readonly secureBytes: (count: number) => Uint8Array;
 }
@@ -106,6 +109,7 @@ export class Edge {
       policy: policyOf(config),
       uploads: this.uploads,
       hooks: options.hooks ?? null,
+      outbound: options.outbound ?? {},
       search: options.search ?? null,
     });
     this.#seen = new SeenRecorder({ clock, view, propose: (command) => this.#proposeOwn(command) });

@@ -24,6 +24,7 @@ import { Metrics } from './operations/metrics.ts';
 import { operationsToken } from './operations/operations-token.ts';
 import type { SharedOperations } from './operations/shared-operations.ts';
 import { createOperatorServices } from './operators.ts';
+import { Outbound } from './outbound.ts';
 import { policyOf } from './requests/policy.ts';
 import { ChildHasher, type Hasher } from './secrets/hasher.ts';
 import { HookSecrets } from './secrets/hook-secrets.ts';
@@ -42,6 +43,7 @@ export class Gateway {
   readonly #hasher: Hasher;
   readonly #hooks: BotsOptions['hooks'];
   readonly #edge: Edge;
+  readonly #outbound: Outbound;
   readonly #bots: Bots;
   readonly #metrics: Metrics;
   readonly #clusterView: ClusterView;
@@ -56,7 +58,8 @@ export class Gateway {
     this.#hasher = options.hasher ?? new ChildHasher(clock, logger);
     this.#hooks = hooksOf(options);
     const ports = { hasher: this.#hasher, turn: setImmediate, secureBytes: randomBytes, hooks: this.#hooks };
-    this.#edge = new Edge({ ...options, ...ports });
+    this.#outbound = new Outbound(options);
+    this.#edge = new Edge({ ...options, ...ports, outbound: this.#outbound });
     const { counters, delivery, service } = this.#edge;
     const { cluster } = options.config;
     this.#auditLog = new AuditLog({ ...options, proposeOwn: service.proposeOwn });
@@ -101,12 +104,15 @@ export class Gateway {
     const http = await listen(this.#http.server, host, httpPort, 'HTTP port');
     this.#lines.start(listenerPorts);
     this.#bots.start();
+    this.#outbound.start(this.#edge.service);
     return { chatPort, httpPort: http, listenerPorts };
   }
 
   /** Stops reading requests, answers the running ones, then closes all connections. The engine must still run. */
   async stop(): Promise<void> {
-    await this.#bounded(Promise.all([this.#edge.leave(), this.#bots.stop(), this.#lines.leave()]));
+    await this.#bounded(
+      Promise.all([this.#edge.leave(), this.#bots.stop(), this.#outbound.stop(), this.#lines.leave()]),
+    );
     await this.#closeHttp();
     await this.#bounded(Promise.all([this.#edge.flush(), this.#lines.irc.flush()]));
     this.#lines.irc.stop();

@@ -9,12 +9,14 @@ import { groupAccessChanges } from './operations/group-access.ts';
 import { groupChanges, groupReads } from './operations/groups.ts';
 import { messageChanges, messageReads } from './operations/messages.ts';
 import type { DataOf, Operation } from './operations/operation.ts';
+import { outboundChanges, outboundReads } from './operations/outbound.ts';
 import { peopleChanges, peopleReads } from './operations/people.ts';
 import type { namePage } from './operations/schemas.ts';
 
 export const changeOperations = {
   ...accountChanges,
   ...botChanges,
+  ...outboundChanges,
   ...messageChanges,
   ...groupChanges,
   ...groupAccessChanges,
@@ -25,6 +27,7 @@ type Changes = typeof changeOperations;
 export const readOperations = {
   ...accountReads,
   ...botReads,
+  ...outboundReads,
   ...attentionReads,
   ...groupReads,
   ...messageReads,

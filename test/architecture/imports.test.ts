@@ -110,6 +110,8 @@ const moduleOrders: Readonly<Record<string, readonly string[]>> = {
     'operations',
     'transfer',
     'bots',
+    'previews',
+    'push',
     'api',
     '',
   ],

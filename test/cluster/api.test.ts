@@ -7,6 +7,8 @@ import { callerFor } from '../../src/client/http-caller.ts';
 import { chunkBytes } from '../../src/protocol/manifest.ts';
 import { loadClusterKey } from '../../src/replication/transport/cluster-key.ts';
 import { makeFile } from '../files/support/file-cluster.ts';
+import { mockServer } from '../gateway/bots/support/mock-server.ts';
+import { browserKeys } from '../gateway/push/support/browser-keys.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 import { until } from '../harness/until.ts';
 import { useAccess, useAccounts, useNodes } from './support/api-administration.ts';
@@ -16,7 +18,10 @@ import { DocumentedApi, needsLogin, readDocument } from './support/documented-ap
 import { fileTimeoutMs } from './support/file-timeout.ts';
 
 t.setTimeout(fileTimeoutMs);
-const cluster = await RealCluster.start({ label: 'api' });
+const cluster = await RealCluster.start({
+  label: 'api',
+  config: { previews: { enabled: true, allowPrivate: true } },
+});
 t.teardown(() => cluster.dispose({ keep: !t.passing() }));
 t.afterEach((test) => {
   if (!test.passing()) test.comment(cluster.reportAll(20));
@@ -269,7 +274,8 @@ t.test('programs: tokens with scopes, the event stream and webhooks work', async
   const events = Buffer.from(stream.bytes).toString();
   t.match(events, new RegExp(`id: ${first.index}\nevent: message\ndata: .*"text":"built","via":"CI"`));
   t.match(events, '"code":"SESSION_ENDED"');
-  const out = await ann.get('createHook', { body: { to: 'bob', name: 'out', url: 'http://127.0.0.1:9/' } });
+  const { origin: url } = await mockServer(t, () => ({}));
+  const out = await ann.get('createHook', { body: { to: 'bob', name: 'out', url } });
   const params = { id: Number(out.id) };
   await ann.get('resumeHook', { params });
   t.match(await ann.get('listHooks'), {
@@ -277,6 +283,30 @@ t.test('programs: tokens with scopes, the event stream and webhooks work', async
   });
   await ann.get('removeHook', { params });
   t.equal((await ann.ask('removeHook', { params })).json.code, 'UNKNOWN_HOOK');
+});
+
+t.test('programs: commands, buttons, previews and subscriptions to push work', async (t) => {
+  const { origin: url } = await mockServer(t, () => ({ body: '<title>Page</title>' }));
+  const hook = await ann.get('createHook', { body: { to: 'bob', name: 'bot', url, command: 'ship' } });
+  const params = { conversation: 'ann' };
+  t.match(await bob.get('commands', { params }), { commands: [{ name: 'ship' }] });
+  await fetch(`${first}${hook.path}`, {
+    method: 'POST',
+    body: '{"text":"Ship?","buttons":[{"id":"y","label":"Yes"}]}',
+  });
+  const [{ sequence }] = Object(await bob.get('messages', { params, query: { limit: 1 } })).messages;
+  t.match(await bob.get('pressButton', { params: { ...params, sequence }, body: { button: 'y' } }), {
+    sequence: sequence + 1,
+  });
+  await ann.get('removeHook', { params: { id: Number(hook.id) } });
+  t.match(await bob.get('preview', { query: { url } }), { preview: { title: 'Page' } });
+  t.strictSame(await bob.get('pushKey'), await bob.get('pushKey'), 'the same on another node');
+  const body = { endpoint: url, ...browserKeys().keys, content: false };
+  for (const wrong of [{ endpoint: 'none' }, { auth: 'AAAA' }, { p256dh: 'B'.repeat(87) }]) {
+    t.equal((await bob.ask('subscribePush', { body: { ...body, ...wrong } })).json.code, 'BAD_REQUEST');
+  }
+  await bob.get('subscribePush', { body });
+  await bob.get('unsubscribePush', { body: { endpoint: url } });
 });
 
 t.test(

@@ -1,11 +1,14 @@
 /** Programs on a cluster whose leader is killed: the example bot, a reader of the event stream, and a receiver of webhooks. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
 import { connect } from '../../src/client/index.ts';
 import { call, join as joinOverHttp, textOf } from '../gateway/api/support/http-caller.ts';
+import { mockServer } from '../gateway/bots/support/mock-server.ts';
 import { EventReader, Receiver } from '../gateway/bots/support/programs.ts';
+import { browserKeys, vapidClaims } from '../gateway/push/support/browser-keys.ts';
 import { checkout } from '../harness/built-programs.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 import { until } from '../harness/until.ts';
@@ -104,9 +107,77 @@ t.test(
   },
 );
 
+t.test(
+  'bots: a command is answered once, and a push arrives, although the leader dies during both',
+  async (t) => {
+    for (const { id } of cluster.nodes) if (!cluster.runningIds.includes(id)) await cluster.restart(id);
+    const leader = await cluster.leader();
+    const follower = cluster.nodes.find(({ id }) => id !== leader.id) ?? cluster.node(leader.id);
+    let isSilent = true;
+    const bot = await mockServer(t, () => (isSilent ? null : { body: 'shipped' }));
+    const service = await mockServer(t, () => (isSilent ? null : { status: 201 }));
+    const cat = { token: await joinOverHttp(follower, 'cat') };
+    const dan = { token: await joinOverHttp(follower, 'dan') };
+    const { keys, decrypt } = browserKeys();
+    const device = randomBytes(16).toString('hex');
+    const key = textOf(await call(follower, 'GET', '/push/key', undefined, dan), 'key');
+    for (const content of [true, false]) {
+      await call(
+        follower,
+        'POST',
+        '/push/subscribe',
+        { endpoint: `${service.origin}/${device}/${content}`, ...keys, content },
+        dan,
+      );
+    }
+    const hook = await call(
+      follower,
+      'POST',
+      '/hooks',
+      { to: 'cat', name: 'bot', url: bot.origin, command: 'ship' },
+      cat,
+    );
+    secrets.push(
+      device,
+      Buffer.from(keys.auth, 'base64url').toString('hex'),
+      textOf(hook, 'path').slice(-40),
+    );
+    const { body: sent } = await call(
+      follower,
+      'POST',
+      '/conversations/dan/messages',
+      { text: 'Grüße' },
+      cat,
+    );
+    await until('a push', patienceMs, () => service.requests.length > 0);
+    await call(follower, 'POST', '/conversations/cat/messages', { text: '/ship' }, cat);
+    await until('a command', patienceMs, () => bot.requests.length > 0);
+
+    await cluster.end(leader.id);
+    service.requests.length = 0;
+    isSilent = false;
+    const place = { conversation: sent?.conversation, sequence: 1 };
+    for (const content of [true, false]) {
+      const { headers, body } = await until('a push', patienceMs, () =>
+        service.requests.find(({ path }) => path.endsWith(`/${content}`)),
+      );
+      t.strictSame(decrypt(body), content ? { ...place, from: 'cat', to: 'dan', text: 'Grüße' } : place);
+      t.match(vapidClaims(String(headers.authorization), key), { aud: service.origin, sub: /^https:/ });
+    }
+    const messages = await until('the answer', patienceMs, async () => {
+      const { messages = [] } = Object(
+        (await call(follower, 'GET', '/conversations/cat/messages', undefined, cat)).body,
+      );
+      return messages.length > 1 && messages;
+    });
+    t.match(messages, { length: 2, 1: { text: 'shipped' } });
+    t.equal(bot.requests[1]?.headers['webhook-id'], bot.requests[0]?.headers['webhook-id']);
+  },
+);
+
 t.test('bots: no access token and no secret of a webhook is in data or logs', async (t) => {
   await cluster.stopAll();
-  t.equal(secrets.length, 4);
+  t.equal(secrets.length, 7);
   t.same(await findSecrets(cluster.root, secrets), []);
   const printed = cluster.nodes.flatMap(({ id }) => cluster.process(id).output).join('\n');
   for (const secret of secrets) t.notOk(printed.includes(secret), 'nor was one printed');

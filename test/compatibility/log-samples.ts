@@ -162,10 +162,39 @@ export const commands: { readonly [Kind in Command['kind']]: readonly Extract<Co
   'create-hook': [
     { kind: 'create-hook', to: '#team', name: 'ci', url: null },
     { kind: 'create-hook', to: 'bob', name: 'log', url: 'https://example.org/in' },
+    {
+      kind: 'create-hook',
+      to: '#team',
+      name: 'bot',
+      url: 'https://example.org/in',
+      bot: { command: 'deploy', description: 'Ships', form: 'slack' },
+    },
   ],
   'remove-hook': [{ kind: 'remove-hook', hook: 21 }],
   'resume-hook': [{ kind: 'resume-hook', hook: 21 }],
-  'post-to-hook': [{ kind: 'post-to-hook', hook: 21, text: 'built' }],
+  'post-to-hook': [
+    { kind: 'post-to-hook', hook: 21, text: 'built' },
+    { kind: 'post-to-hook', hook: 21, text: 'built', extras: { buttons: [], thread: null, onlyFor: 2 } },
+  ],
+  'answer-hook': [
+    {
+      kind: 'answer-hook',
+      hook: 21,
+      sequence: 5,
+      text: 'Sure?',
+      extras: {
+        buttons: [{ id: 'y', label: 'Yes', style: 'danger', action: 'y', value: '7' }],
+        thread: 3,
+        onlyFor: null,
+      },
+    },
+  ],
+  'press-button': [
+    { kind: 'press-button', conversation: 'g:7', sequence: 6, button: 'y', label: 'Yes', via: 'bot' },
+  ],
+  'subscribe-push': [{ kind: 'subscribe-push', id: 'ab', sealed: 'cd', hasContent: true }],
+  'unsubscribe-push': [{ kind: 'unsubscribe-push', id: 'ab' }],
+  'note-push': [{ kind: 'note-push', cursor: 40, ended: [{ id: 'ab', index: 30 }] }],
   'note-hooks': [
     {
       kind: 'note-hooks',

@@ -89,6 +89,8 @@ export async function startNodes(
   const ids = Array.from({ length: count }, (_, at) => at + 1);
   const text = JSON.stringify({
     profile: 'loopback-demo',
+    // The links in tests must not be fetched.
+    previews: { enabled: false },
     nodes: ids.map((id) => ({ id, host: '127.0.0.1', peerPort: id, chatPort: id + 10, httpPort: id + 20 })),
   });
   const parsed = parseConfig(text);

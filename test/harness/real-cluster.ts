@@ -110,7 +110,14 @@ export class RealCluster {
     const root = await mkdtemp(join(tmpdir(), `conclave-${label}-`));
     const listed = allNodes.slice(0, nodes).map(({ id }) => id);
     const secured = tls ? { plainText: [] } : {};
-    const file = { cluster: label, profile: 'loopback-demo', ...secured, ...config };
+    // Without previews, since the links in tests must not be fetched.
+    const file = {
+      cluster: label,
+      profile: 'loopback-demo',
+      previews: { enabled: false },
+      ...secured,
+      ...config,
+    };
     const trust = tls ? await makeTrust(root, label, allNodes) : plainTrust;
     const cluster = new RealCluster(
       root,

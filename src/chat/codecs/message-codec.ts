@@ -2,15 +2,16 @@
 import { unreachable } from '../../base/assert.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { FileDescription } from '../vocabulary/file-types.ts';
+import type { Button } from '../vocabulary/message-types.ts';
 import type { ConversationId, Message, MessageBody } from '../vocabulary/types.ts';
 import { type ByteReader, ByteWriter, MalformedBytes, readAll } from './bytes.ts';
-import { type Field, integer, record, text } from './fields.ts';
+import { type Field, integer, list, oneOf, optional, record, text } from './fields.ts';
 
 /** Version 1 had a text and no number. */
 const version = 2;
 
 /** Numbers in records and in the log: never changed, never reused. */
-const bodyTag = { text: 1, file: 2, textVia: 3, notice: 4, action: 5 } as const;
+const bodyTag = { text: 1, file: 2, textVia: 3, notice: 4, action: 5, buttons: 8 } as const;
 
 // Scratch space: `begin` starts every encoding afresh.
 const writer = new ByteWriter();
@@ -21,6 +22,18 @@ export const fileDescription: Field<FileDescription> = record({
   bytes: integer,
   manifest: text,
 });
+
+export const buttons: Field<readonly Button[]> = list(
+  record({
+    id: text,
+    label: text,
+    style: optional('style', oneOf('primary', 'danger')),
+    action: text,
+    value: text,
+  }),
+);
+
+const textWithButtons = record({ via: text, text, buttons });
 
 export function encodeMessage(message: Message): Uint8Array {
   writer.begin(version);
@@ -58,6 +71,11 @@ function readMessage(reader: ByteReader, conversation: ConversationId, sequence:
 export function writeBody(to: ByteWriter, body: MessageBody): void {
   switch (body.kind) {
     case 'text':
+      if (body.via !== undefined && body.buttons !== undefined) {
+        to.byte(bodyTag.buttons);
+        textWithButtons.write(to, { via: body.via, text: body.text, buttons: body.buttons });
+        return;
+      }
       to.byte(body.via === undefined ? bodyTag[body.manner ?? 'text'] : bodyTag.textVia);
       if (body.via !== undefined) to.text(body.via);
       to.text(body.text);
@@ -84,6 +102,8 @@ export function readBody(reader: ByteReader): MessageBody {
       const via = reader.text();
       return { kind: 'text', text: reader.text(), via };
     }
+    case bodyTag.buttons:
+      return { kind: 'text', ...textWithButtons.read(reader) };
     case bodyTag.file:
       return { kind: 'file', file: fileDescription.read(reader) };
     default:

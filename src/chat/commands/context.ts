@@ -4,6 +4,7 @@ import type { Attempts } from '../accounts/attempts.ts';
 import type { Invitations } from '../accounts/invitations.ts';
 import type { Leases } from '../accounts/leases.ts';
 import type { Profiles } from '../accounts/profiles.ts';
+import type { PushSubscriptions } from '../accounts/push-subscriptions.ts';
 import type { Tokens } from '../accounts/tokens.ts';
 import type { Amendments } from '../conversations/amendments.ts';
 import type { Conversations } from '../conversations/conversations.ts';
@@ -56,6 +57,7 @@ export interface Tables {
   readonly keyedAnswers: KeyedAnswers;
   readonly amendments: Amendments;
   readonly hooks: Hooks;
+  readonly push: PushSubscriptions;
   readonly retention: Retention;
   readonly details: Details;
   readonly threads: Threads;

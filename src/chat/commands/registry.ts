@@ -51,9 +51,11 @@ import { setGroupRetention } from './groups/set-group-retention.ts';
 import { setModerator } from './groups/set-moderator.ts';
 import { transferGroup } from './groups/transfer-group.ts';
 import { visitGroup } from './groups/visit-group.ts';
+import { answerHook } from './hooks/answer-hook.ts';
 import { createHook } from './hooks/create-hook.ts';
 import { noteHooks } from './hooks/note-hooks.ts';
 import { postToHook } from './hooks/post-to-hook.ts';
+import { pressButton } from './hooks/press-button.ts';
 import { removeHook } from './hooks/remove-hook.ts';
 import { resumeHook } from './hooks/resume-hook.ts';
 import { importRecord } from './import/import-record.ts';
@@ -67,6 +69,9 @@ import { pin } from './messages/pin.ts';
 import { react } from './messages/react.ts';
 import { retain } from './messages/retain.ts';
 import { send } from './messages/send.ts';
+import { notePush } from './push/note-push.ts';
+import { subscribePush } from './push/subscribe-push.ts';
+import { unsubscribePush } from './push/unsubscribe-push.ts';
 import { deriveSession } from './sessions/derive-session.ts';
 import { enterIdentity } from './sessions/enter-identity.ts';
 import { login } from './sessions/login.ts';
@@ -87,7 +92,8 @@ const all = [
   ...[describeGroup, setGroupPrivate, setModerator, openConversation],
   ...[createGroupLink, revokeGroupLinks, joinByLink],
   ...[leaseUpload, cancelUpload, sendFile],
-  ...[createHook, removeHook, resumeHook, postToHook, noteHooks],
+  ...[createHook, removeHook, resumeHook, postToHook, noteHooks, answerHook, pressButton],
+  ...[subscribePush, unsubscribePush, notePush],
   ...[addMember, admitMember, createReset, resetPassword, enterIdentity],
   ...[setRole, setAccess, endSessions, removeAccount, noteSeen, noteAction, noteOutcome, importRecord],
 ];

@@ -10,6 +10,10 @@ const none: readonly HookView[] = [];
 /** Part of the replicated state: all versions must write the same text. */
 const ownerChanged = 'its maker has gone: resume it if its address is right';
 
+export function takesPosts({ direction, bot }: HookView): boolean {
+  return direction === 'in' || bot !== undefined;
+}
+
 export class Hooks {
   readonly #hooks: Table<HookId, HookView>;
   readonly #byConversation = new Map<ConversationId, Set<HookId>>();

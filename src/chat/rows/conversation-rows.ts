@@ -1,5 +1,5 @@
 /** Rows of what belongs to a conversation: amendments, retention, details, threads, webhooks. */
-import { flag, integer, list, nonNegativeOrNull, record, text, textOrNull } from '../codecs/fields.ts';
+import { flag, integer, list, nonNegativeOrNull, oneOf, record, text, textOrNull } from '../codecs/fields.ts';
 import type { AmendedMessage, AmendmentHead } from '../vocabulary/amendment-types.ts';
 import type { ConversationDetails } from '../vocabulary/group-types.ts';
 import type { HookId, HookView } from '../vocabulary/hook-types.ts';
@@ -96,10 +96,16 @@ export function threadId({ conversation, root }: Pick<Thread, 'conversation' | '
 /** How far an outgoing webhook got. */
 export const hookProgress = { cursor: integer, failures: integer, fault: text, suspended: flag() };
 
-const storedHook = rowType({
+export const botSettings = record({
+  command: textOrNull,
+  description: text,
+  form: oneOf('conclave', 'slack'),
+});
+
+const hookLayout = {
   prefix: rowPrefix.hook,
   idOf: ({ id }: { readonly id: HookId }) => id,
-  parseId: (id) => ({ id: Number(id) }),
+  parseId: (id: string) => ({ id: Number(id) }),
   fields: {
     account: integer,
     conversation: text,
@@ -108,12 +114,17 @@ const storedHook = rowType({
     createdMs: integer,
     ...hookProgress,
   },
-});
+};
+const storedHook = rowType(hookLayout);
+/** Longer, so that neither decodes as the other. */
+const storedBot = rowType({ ...hookLayout, fields: { ...hookLayout.fields, bot: botSettings } });
 
 export const hookRow: RowType<HookId, HookView> = {
   ...storedHook,
+  encode: ({ bot, ...hook }) =>
+    bot === undefined ? storedHook.encode(hook) : storedBot.encode({ ...hook, bot }),
   decode(id, value) {
-    const hook = storedHook.decode(id, value);
+    const hook = storedHook.decode(id, value) ?? storedBot.decode(id, value);
     return hook === null ? null : { ...hook, direction: hook.url === null ? 'in' : 'out' };
   },
 };

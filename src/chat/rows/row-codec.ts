@@ -60,6 +60,8 @@ export const rowPrefix = {
   /** Position of a conversation's newest amendment. */
   amendments: 'v/',
   hook: 'h/',
+  pushSubscription: 'P/',
+  pushCursor: 'Q/',
   retention: 'b/',
   lastLogin: 'w/',
   disabled: 'd/',

@@ -1,5 +1,6 @@
 /** Types of webhooks. Their secrets are derived from the cluster key and not in the log. */
 import type { AccountId, ConversationId } from './ids.ts';
+import type { Button } from './message-types.ts';
 
 /** Log index of its creation. */
 export type HookId = number;
@@ -24,6 +25,25 @@ export interface HookView {
   readonly fault: string;
   /** Delivers nothing until its owner resumes it. */
   readonly suspended: boolean;
+  /** Makes an outgoing webhook a bot, whose answers become messages. */
+  readonly bot?: BotSettings;
+}
+
+export interface BotSettings {
+  /** Its slash command in lower case, without the slash. Null: it gets all messages of people. */
+  readonly command: string | null;
+  readonly description: string;
+  /** Of the requests that it gets. */
+  readonly form: 'conclave' | 'slack';
+}
+
+/** What a bot's message has beside its text. */
+export interface BotExtras {
+  readonly buttons: readonly Button[];
+  /** Root of the thread that it belongs to. */
+  readonly thread: number | null;
+  /** Sends the text as a direct message to this member instead. */
+  readonly onlyFor: AccountId | null;
 }
 
 export type HookProgress = Pick<HookView, 'cursor' | 'failures' | 'fault' | 'suspended'> & {

@@ -5,6 +5,16 @@ import type { AccountId, ConversationId } from './ids.ts';
 /** As in IRC: programs must not answer a notice; an action reads `* ann waves`. */
 export type Manner = 'notice' | 'action';
 
+/** Under a message of a bot. `id` and `label` are unique within the message. */
+export interface Button {
+  readonly id: string;
+  readonly label: string;
+  readonly style?: 'primary' | 'danger';
+  /** What the bot calls it, and its data. Only the bot gets both back. */
+  readonly action: string;
+  readonly value: string;
+}
+
 /** Stored records keep their kind: add kinds, never change them. */
 export type MessageBody =
   | {
@@ -12,6 +22,8 @@ export type MessageBody =
       readonly text: string;
       /** Name of the webhook that posted it on behalf of `from`. */
       readonly via?: string;
+      /** Only together with `via`; never empty. */
+      readonly buttons?: readonly Button[];
       /** Never together with `via`. */
       readonly manner?: Manner;
     }

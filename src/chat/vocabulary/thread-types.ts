@@ -19,6 +19,8 @@ export interface ThreadsView {
   of(conversation: ConversationId, root: number): Thread | undefined;
   /** Undefined unless the message is a reply in a thread. */
   rootOf(conversation: ConversationId, sequence: number): number | undefined;
+  /** Sequence of the last reply that the account has read; undefined unless it follows the thread. */
+  readBy(conversation: ConversationId, root: number, account: AccountId): number | undefined;
   /** Number of replies, in all threads of the conversation, above the sequence. */
   repliesAfter(conversation: ConversationId, sequence: number): number;
   /** Unordered. */

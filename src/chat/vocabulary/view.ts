@@ -6,6 +6,7 @@ import type { DetailsView, GroupAddress, Visibility } from './group-types.ts';
 import type { HookId, HookView } from './hook-types.ts';
 import type { ImportsView } from './import-types.ts';
 import type { PreferencesView, ProfilesView } from './profile-types.ts';
+import type { PushView } from './push-types.ts';
 import type { RetentionData } from './retention-types.ts';
 import type { ThreadsView } from './thread-types.ts';
 import type { TokenId, TokenView } from './token-types.ts';
@@ -101,6 +102,7 @@ export interface ChatView {
   readonly threads: ThreadsView;
   readonly profiles: ProfilesView;
   readonly preferences: PreferencesView;
+  readonly push: PushView;
 }
 
 export interface LastLogin {

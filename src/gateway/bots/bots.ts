@@ -1,5 +1,6 @@
 /** Event streams and webhooks of one node. */
 import type { Clock } from '../../base/clock.ts';
+import type { ClusterConfig } from '../../base/config.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/prng.ts';
 import type { ChatEvent, Result } from '../../chat/vocabulary/types.ts';
@@ -9,6 +10,7 @@ import type { StateStore } from '../../store/state-store.ts';
 import type { Counters } from '../connections/counters.ts';
 import type { Delivery } from '../connections/subscription.ts';
 import { GuardedCaller, type OutboundCaller } from '../http/outbound-caller.ts';
+import { publicOrigin } from '../http/public-origin.ts';
 import type { HookAddressRules } from '../requests/hook-address.ts';
 import type { Service } from '../requests/service.ts';
 import type { HookSecrets } from '../secrets/hook-secrets.ts';
@@ -17,6 +19,7 @@ import { HookRunner } from './hook-runner.ts';
 
 export interface BotsOptions {
   readonly cluster: string;
+  readonly config: ClusterConfig;
   readonly node: number;
   readonly engine: Engine<Result, ChatEvent>;
   readonly view: ChatView;
@@ -47,6 +50,7 @@ export class Bots {
     this.streams = new EventStreams({ ...options, appliedIndex: () => engine.status().appliedIndex });
     const ports = {
       ...options,
+      origin: publicOrigin(options.config, node),
       barrier: () => service.barrier({ stale: false }),
       proposeOwn: service.proposeOwn,
       format: () => engine.status().format ?? 1,

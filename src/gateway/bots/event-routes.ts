@@ -21,7 +21,7 @@ const lastEventId = Type.Optional(
 );
 
 const about = `Events are those of the native protocol, with the same fields. \`message\` and \`amended\` come in the order of the log, each once, with
-an \`id\`; whoever shows the last one again goes on behind it, on any node. \`caught-up\` moves it. Others (\`group\`, \`delivered\`, \`read\`,
+an \`id\`; whoever shows the last one again goes on behind it, on any node. \`caught-up\` moves it. Others (\`group\`, \`changed\`, \`delivered\`, \`read\`,
 and with \`watch\` \`presence\` and \`typing\`) come while one listens. Without a cursor the stream begins now. It ends with a \`closing\` that says why. To a
 request that accepts \`text/event-stream\`, as an EventSource does, a refusal that passes (such as UNAVAILABLE) is such a stream too: any status but 200 would end an EventSource for ever. As a WebSocket (an upgrade of the same
 address) each frame holds the object, with the cursor in \`index\`.`;

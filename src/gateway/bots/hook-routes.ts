@@ -4,6 +4,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import { limits, MIB } from '../../base/limits.ts';
+import { takesPosts } from '../../chat/conversations/hooks.ts';
 import type { HookView } from '../../chat/vocabulary/hook-types.ts';
 import { closed, sequence, time } from '../../protocol/operations/schemas.ts';
 import { received } from '../http/answers.ts';
@@ -16,6 +17,7 @@ import type { Resources } from '../http/resources.ts';
 import type { HookSecrets } from '../secrets/hook-secrets.ts';
 import { hashSecret } from '../secrets/identifiers.ts';
 import { readPayload } from './payloads/body.ts';
+import { botExtrasOf } from './payloads/bot-extras.ts';
 import { isDiscord } from './payloads/discord.ts';
 import { splitText } from './payloads/split.ts';
 import { translate } from './payloads/translate.ts';
@@ -86,7 +88,7 @@ class HookAuthenticator {
   /** Throws `CodedError` AUTH_REQUIRED. */
   hookOf(request: FastifyRequest<Own>): HookView {
     const hook = this.#view.hook(Number(request.params.id));
-    if (hook?.direction !== 'in' || !this.#isProven(request, hook)) {
+    if (hook === undefined || !takesPosts(hook) || !this.#isProven(request, hook)) {
       throw new CodedError('AUTH_REQUIRED', 'This is not the webhook’s secret.');
     }
     return hook;
@@ -186,11 +188,14 @@ function addUrlPosts(scope: FastifyInstance, { service }: Resources, authenticat
       if (text === null) return 'ok: this event makes no message';
       const hook = authenticator.hookOf(request);
       const delivery = deliveryHeaders.map((name) => headers[name]).find(Boolean);
+      const extras = hook.bot && botExtrasOf(payload, idIn(query.asker), idIn(query.thread));
+      const parts = splitText(text);
       let index = 0;
-      for (const [at, part] of splitText(text).entries()) {
+      for (const [at, part] of parts.entries()) {
         // With the text, since GitLab gives the same id to events that cause each other.
         const key = delivery === undefined ? null : hashedKey(hook, `${delivery} ${at} ${part}`);
-        const sent = received(await service.hooks.post(hook, part, key, ip));
+        const own = at === parts.length - 1 ? extras : extras && { ...extras, buttons: [] };
+        const sent = received(await service.hooks.post(hook, part, key, ip, own));
         if (sent.op === 'send') index = sent.index;
       }
       // Senders check for the answer of the chat that they were written for.
@@ -200,6 +205,10 @@ function addUrlPosts(scope: FastifyInstance, { service }: Resources, authenticat
         : reply.code(204).send();
     });
   }
+}
+
+function idIn(parameter: unknown): number | null {
+  return /^[1-9]\d{0,14}$/.test(String(parameter)) ? Number(parameter) : null;
 }
 
 function hashedKey(hook: HookView, key: string): string {

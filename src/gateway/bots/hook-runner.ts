@@ -3,38 +3,22 @@
  * replicated with a short delay; the next leader resumes there, so messages may be repeated, with the same id, but are never skipped.
  */
 
-import type { Clock, Timer } from '../../base/clock.ts';
+import type { Timer } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/prng.ts';
-import { decodeMessage } from '../../chat/codecs/message-codec.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import type { HookId, HookProgress, HookView } from '../../chat/vocabulary/hook-types.ts';
 import type { ChatEvent, ConversationId } from '../../chat/vocabulary/types.ts';
-import type { ChatView } from '../../chat/vocabulary/view.ts';
-import { addressOf } from '../../delivery/catch-up.ts';
 import { Coalescer } from '../../delivery/coalescer.ts';
-import { type PresentMessage, type PresentPorts, presentForms } from '../../delivery/present-form.ts';
-import { deletedAccountName } from '../../protocol/requests.ts';
-import type { StateStore } from '../../store/state-store.ts';
-import type { OutboundAnswer, OutboundCaller } from '../http/outbound-caller.ts';
-import { entryOf } from '../reads/entries.ts';
-import type { HookSecrets } from '../secrets/hook-secrets.ts';
+import { faultOf, type OutboundAnswer } from '../http/outbound-caller.ts';
+import { HookDelivery, type HookDeliveryOptions } from './hook-delivery.ts';
 
-export interface HookRunnerOptions {
-  readonly cluster: string;
-  readonly view: ChatView;
-  readonly store: Pick<StateStore, 'readStream'>;
-  readonly clock: Clock;
+export interface HookRunnerOptions extends HookDeliveryOptions {
   readonly random: Random;
   readonly logger: Logger;
-  readonly counters: { hookDeliveries: number; hookFailures: number };
-  readonly secrets: HookSecrets;
-  readonly caller: OutboundCaller;
   /** Rejects without a majority. */
   readonly barrier: () => Promise<void>;
-  /** Active format of the cluster. */
-  readonly format: () => number;
   readonly proposeOwn: (command: Command) => Promise<{ readonly kind: string }>;
 }
 
@@ -44,8 +28,6 @@ interface LocalProgress extends Omit<HookProgress, 'hook'> {
   readonly dueMs: number;
 }
 
-/** Retry delay for a record that the store has not staged yet. */
-const pauseMs = 5;
 const progressMs = 1_000;
 const scanMs = 1_000;
 /** Webhooks served concurrently. */
@@ -60,7 +42,7 @@ const httpGone = 410;
 
 export class HookRunner {
   readonly #options: HookRunnerOptions;
-  readonly #present: PresentPorts;
+  readonly #delivery: HookDelivery;
   readonly #progress: Coalescer<HookProgress>;
   readonly #locals = new Map<HookId, LocalProgress>();
   readonly #waiting = new Set<HookId>();
@@ -72,8 +54,8 @@ export class HookRunner {
 
   constructor(options: HookRunnerOptions) {
     this.#options = options;
-    const { view, store, clock } = options;
-    this.#present = { view, store, pause: () => new Promise((resolve) => clock.after(pauseMs, resolve)) };
+    const { clock } = options;
+    this.#delivery = new HookDelivery(options);
     this.#progress = new Coalescer({
       clock,
       propose: (hooks) => this.#recordProgress(hooks),
@@ -192,73 +174,34 @@ export class HookRunner {
     const { firstSequence = 1 } = view.conversation(hook.conversation) ?? {};
     const next = Math.max(this.#progressOf(hook).cursor + 1, firstSequence);
     try {
-      const message = await this.#read(hook.conversation, next);
-      // Not staged yet, or removed with its conversation: the next scan tries again.
-      if (message === null || term.signal.aborted) return;
-      const answer = await this.#send(hook, message, term.signal);
-      if (term.signal.aborted) return;
-      this.#note(id, next, answer);
+      const outcome = await this.#delivery.deliver(hook, next, term.signal);
+      // The next scan tries again.
+      if (outcome === null || term.signal.aborted) return;
+      if (outcome.kind === 'retry') this.#noteFailure(id, outcome.answer);
+      else if (outcome.kind === 'done')
+        this.#keep(id, { cursor: next, failures: 0, fault: '', suspended: false, dueMs: 0 });
+      else await this.#insist({ ...outcome, kind: 'answer-hook', hook: id, sequence: next }, term);
       this.#waiting.add(id);
     } catch (error) {
       logger.error({ hook: id, cause: String(error) }, 'a webhook could not be served');
     }
   }
 
-  /** In its current form, with edits and deletions applied. */
-  async #read(conversation: ConversationId, sequence: number): Promise<PresentMessage | null> {
-    const range = { from: sequence, to: sequence, limit: 1 };
-    const [found] = await this.#options.store.readStream(conversation, range);
-    if (found === undefined) return null;
-    const sent = decodeMessage(conversation, sequence, found.record);
-    const [present] = await presentForms(this.#present, [sent]);
-    return present ?? null;
+  /** Proposes an idempotent command until it is applied or the term ends. */
+  async #insist(command: Command, term: AbortController): Promise<void> {
+    const { proposeOwn, clock } = this.#options;
+    while (!term.signal.aborted && (await proposeOwn(command)).kind !== 'applied') {
+      await new Promise<void>((resolve) => clock.after(firstRetryMs, resolve));
+    }
   }
 
-  #send(hook: HookView, { message, state }: PresentMessage, signal: AbortSignal): Promise<OutboundAnswer> {
-    const { view, secrets, caller, clock } = this.#options;
-    const from = view.accountById(message.from)?.name ?? deletedAccountName;
-    const entry = entryOf(message, from, addressOf(view, message), state);
-    const timestamp = String(Math.floor(clock.wallMs() / 1_000));
-    const body = JSON.stringify({
-      type: 'message',
-      timestamp: new Date(message.sentMs).toISOString(),
-      data: { hook: hook.id, ...entry },
-    });
-    const id = this.#idOf(hook, message);
-    const headers = {
-      'content-type': 'application/json',
-      'user-agent': 'conclave-webhook/1',
-      'idempotency-key': id,
-      'webhook-id': id,
-      'webhook-timestamp': timestamp,
-      'webhook-signature': secrets.sign(hook.id, { id, timestamp, body }),
-    };
-    return caller.call({ url: hook.url ?? '', headers, body }, signal);
-  }
-
-  /**
-   * Identifies a message to its receiver: the same for every repetition, on any node, and unique. It contains the time, since a cluster
-   * that was restored from a backup uses sequences a second time. Nodes of format 2 leave the time out.
-   */
-  #idOf(hook: HookView, { sequence, sentMs }: PresentMessage['message']): string {
-    const { cluster, format } = this.#options;
-    const time = format() < 3 ? '' : `${sentMs.toString(36)}-`;
-    return `${cluster}-${hook.id}-${time}${sequence}`;
-  }
-
-  #note(id: HookId, sequence: number, answer: OutboundAnswer): void {
-    const { view, clock, random, counters, logger } = this.#options;
+  #noteFailure(id: HookId, answer: OutboundAnswer): void {
+    const { view, clock, random, logger } = this.#options;
     const hook = view.hook(id);
     if (hook === undefined) return;
-    if (answer.kind === 'answered' && answer.status >= 200 && answer.status < 300) {
-      counters.hookDeliveries += 1;
-      this.#keep(id, { cursor: sequence, failures: 0, fault: '', suspended: false, dueMs: 0 });
-      return;
-    }
-    counters.hookFailures += 1;
     const standing = this.#progressOf(hook);
     const failures = standing.failures + 1;
-    const fault = answer.kind === 'failed' ? answer.fault : `status ${answer.status}`;
+    const fault = faultOf(answer);
     const isGone = answer.kind === 'answered' && answer.status === httpGone;
     const suspended = isGone || failures >= maxFailures;
     if (suspended) logger.warn({ hook: id, fault }, 'a webhook is suspended');

@@ -18,11 +18,21 @@ export function entryOf(message: Message, from: string, to: string, state: Messa
   return { conversation, sequence, index, from, to, number, ...answered, ...content, sentMs, ...state };
 }
 
-function contentOf(body: MessageBody, index: number): Pick<MessageEntry, 'text' | 'file' | 'via' | 'manner'> {
+function contentOf(
+  body: MessageBody,
+  index: number,
+): Pick<MessageEntry, 'text' | 'file' | 'via' | 'manner' | 'buttons'> {
   switch (body.kind) {
     case 'text':
       if (body.manner !== undefined) return { text: body.text, manner: body.manner };
-      return body.via === undefined ? { text: body.text } : { text: body.text, via: body.via };
+      if (body.via === undefined) return { text: body.text };
+      return {
+        text: body.text,
+        via: body.via,
+        ...(body.buttons && {
+          buttons: body.buttons.map(({ action: _action, value: _value, ...shown }) => shown),
+        }),
+      };
     case 'file':
       return { text: fileSentence(body.file), file: { id: index, ...body.file } };
   }

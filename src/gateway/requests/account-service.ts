@@ -12,6 +12,7 @@ import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Profile, Reply } from '../../protocol/requests.ts';
 import type { AddressLimits } from '../connections/address-limits.ts';
 import type { ConnectionContext } from '../connections/context.ts';
+import { personOf } from '../reads/entries.ts';
 import { hashSecret, newUuid, type SecureBytes } from '../secrets/identifiers.ts';
 import { holdsName, type Propose } from './authentication.ts';
 import { isAllowedName, preparedName } from './name-preparation.ts';
@@ -201,8 +202,9 @@ export class AccountService {
   #profile({ identity }: ConnectionContext): Profile | null {
     const account = identity === null ? undefined : this.#options.view.accountById(identity.account);
     if (account === undefined) return null;
-    const { name, displayName, email, uuid, createdMs } = account;
-    return { user: name, displayName, email, uuid, createdMs };
+    const { id, displayName, email, uuid, createdMs } = account;
+    const { name, ...shown } = personOf(this.#options.view, id);
+    return { user: name, ...shown, displayName, email, uuid, createdMs };
   }
 
   #planRenewal(): void {

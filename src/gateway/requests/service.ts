@@ -48,6 +48,7 @@ import { GuessLimiter } from './guess-limiter.ts';
 import { HookService, type HookServiceOptions } from './hook-service.ts';
 import { MessageService } from './message-service.ts';
 import { withPreparedNames } from './name-preparation.ts';
+import { type OutboundPorts, OutboundService } from './outbound-service.ts';
 import { PasswordlessLogin } from './passwordless-login.ts';
 import { isPublic, type Policy } from './policy.ts';
 import { ReceiptAnswers } from './receipt-answers.ts';
@@ -70,6 +71,7 @@ export interface ServiceOptions {
   readonly policy: Policy;
   readonly uploads: Pick<Uploads, 'isComplete'>;
   readonly hooks?: HookServiceOptions['hooks'];
+  readonly outbound?: OutboundPorts;
   /** Absent or null: this node has no search index. */
   readonly search?: SearchPort | null;
 }
@@ -92,6 +94,7 @@ export class Service {
   readonly #groups: GroupService;
   readonly #reads: ConversationReads;
   readonly #threads: ThreadReads;
+  readonly #outbound: OutboundService;
   readonly #search: MessageSearch;
   readonly #successes: ReceiptAnswers;
 
@@ -122,7 +125,8 @@ export class Service {
     this.#entrance = new PasswordlessLogin(this.accounts, this.#authentication, parts);
     this.administration = new Administration(parts);
     this.#groups = new GroupService(parts);
-    this.hooks = new HookService({ ...shared, hooks: options.hooks ?? null });
+    this.hooks = new HookService({ ...shared, history: this.history, hooks: options.hooks ?? null });
+    this.#outbound = new OutboundService(options.outbound ?? {}, shared.propose);
     this.tokens = new TokenService(this.#authentication, shared);
   }
 
@@ -221,6 +225,11 @@ export class Service {
         return this.tokens.change(context, request, numbering);
       case 'create-hook':
         return this.hooks.create(context, request, numbering);
+      case 'press-button':
+        return this.hooks.press(context, request, numbering);
+      case 'subscribe-push':
+      case 'unsubscribe-push':
+        return this.#outbound.changePush(context, request, numbering);
       case 'send-file':
         return this.#messages.sendFile(context, request, numbering);
       case 'create-group':
@@ -300,6 +309,8 @@ export class Service {
       case 'search':
         if (request.pattern.length > limits.searchPatternChars) return rejection('TOO_LONG');
         return receipt({ op: 'search', users: this.#entries(view.searchAccounts(request.pattern)) });
+      case 'preview':
+        return receipt({ op: 'preview', preview: await this.#outbound.preview(context, request.url) });
       case 'online':
         return receipt({ op: 'online', online: this.#reads.online() });
       case 'groups':
@@ -334,6 +345,10 @@ export class Service {
         return { op: 'amendments', amendments: await this.#amendments.read(account, request) };
       case 'hooks':
         return { op: 'hooks', hooks: this.hooks.list(account) };
+      case 'commands':
+        return { op: 'commands', commands: this.hooks.commands(account, request.conversation) };
+      case 'push-key':
+        return { op: 'push-key', key: this.#outbound.pushKey() };
       case 'history':
         return { op: 'history', messages: await this.history.read(account, request) };
       case 'people':
@@ -379,7 +394,7 @@ function isAmendment(request: ChangeRequest): request is AmendmentRequest {
   return 'amend' in changeOperations[request.op];
 }
 
-type OwnRead = Exclude<ReadRequest['op'], 'profile' | 'users' | 'search' | 'online' | 'groups'>;
+type OwnRead = Exclude<ReadRequest['op'], 'profile' | 'users' | 'search' | 'online' | 'groups' | 'preview'>;
 
 function actorOf({ identity, session }: ConnectionContext): Actor | null {
   if (identity === null) return null;

@@ -36,16 +36,21 @@ export class HookSecrets {
 
   /** Of the URL that posts without further proof. Proxies log URLs, so its token does not reveal the secret that signs. */
   pathOf(hook: HookId): string {
-    return `/hooks/${hook}/${this.#tokenOf(hook)}`;
+    return `/hooks/${hook}/${this.tokenOf(hook)}`;
   }
 
   isTokenOf(hook: HookId, shown: string): boolean {
-    return isSameSecret(shown, this.#tokenOf(hook));
+    return isSameSecret(shown, this.tokenOf(hook));
   }
 
   sign(hook: HookId, { id, timestamp, body }: SignedParts): string {
     const mac = createHmac('sha256', this.#bytesOf(hook)).update(`${id}.${timestamp}.`).update(body);
     return scheme + mac.digest('base64');
+  }
+
+  /** Version 0 of Slack's signatures, with the whole secret as the "signing secret". */
+  signAsSlack(hook: HookId, timestamp: string, body: string): string {
+    return `v0=${createHmac('sha256', this.secretOf(hook)).update(`v0:${timestamp}:${body}`).digest('hex')}`;
   }
 
   /** `signatures`: one or more, separated by spaces. */
@@ -56,7 +61,7 @@ export class HookSecrets {
     return signatures.split(' ').some((signature) => isSameSecret(signature, wanted));
   }
 
-  #tokenOf(hook: HookId): string {
+  tokenOf(hook: HookId): string {
     return createHmac('sha256', this.#clusterKey)
       .update(`conclave webhook path ${hook}`)
       .digest('hex')

@@ -1,6 +1,7 @@
 import { Type } from '@sinclair/typebox';
 import { limits } from '../../base/limits.ts';
 import { type Change, change, type Operation } from './operation.ts';
+import { statusFields } from './people.ts';
 import {
   nullable,
   password,
@@ -112,6 +113,7 @@ const profile = {
   email: nullable(text),
   uuid: Type.String({ description: 'For other systems; never changes.' }),
   createdMs: time,
+  ...statusFields,
 };
 
 export const accountReads = {

@@ -2,7 +2,7 @@
 import { Type } from '@sinclair/typebox';
 import { limits } from '../../base/limits.ts';
 import { type Change, change, type Operation } from './operation.ts';
-import { closed, hash, nullable, positive, staleness, text, time } from './schemas.ts';
+import { closed, hash, mark, nullable, oneOf, positive, staleness, text, time } from './schemas.ts';
 
 const id = { id: positive };
 
@@ -21,6 +21,8 @@ const hook = closed({
   failures: Type.Integer({ description: 'Failed attempts at the first of them, lately.' }),
   fault: Type.String({ description: 'What the newest attempt ended with; empty: well.' }),
   suspended: Type.Boolean(),
+  answers: mark,
+  command: Type.Optional(text),
 });
 
 const token = closed({
@@ -77,6 +79,18 @@ export const botChanges = {
           description: 'Where messages go. Without it they come in.',
         }),
       ),
+      answers: Type.Optional(
+        Type.Boolean({
+          description: 'What `url` answers becomes a message. Implied by `command` and `form`.',
+        }),
+      ),
+      command: Type.Optional(
+        Type.String({ description: 'Only messages that begin with this slash command go to `url`.' }),
+      ),
+      description: Type.Optional(
+        Type.String({ description: 'Of the command, for the list that people choose from.' }),
+      ),
+      form: Type.Optional(oneOf(['conclave', 'slack'], 'Of the requests to `url`. Default: `conclave`.')),
     },
     answer: {
       ...id,
@@ -155,6 +169,18 @@ export const botReads = {
       summary: 'One’s own access tokens, the oldest first.',
       errors: ['SCOPE_MISSING'],
       implied: { stale: false },
+    },
+  },
+  commands: {
+    scope: 'read',
+    fields: { conversation: text, ...staleness },
+    answer: { commands: Type.Array(closed({ name: text, description: text })) },
+    http: {
+      route: 'GET /conversations/:conversation/commands',
+      operationId: 'commands',
+      tag: 'bots',
+      summary: 'The slash commands of a conversation, without their slash.',
+      errors: ['UNKNOWN_USER', 'UNKNOWN_GROUP', 'NOT_A_MEMBER'],
     },
   },
   hooks: {

@@ -60,6 +60,11 @@ export const message = closed({
   text,
   file: Type.Optional(file),
   via: Type.Optional(Type.String({ description: 'Name of the webhook that it came in by.' })),
+  buttons: Type.Optional(
+    Type.Array(
+      closed({ id: text, label: text, style: Type.Optional(oneOf(['primary', 'danger'], 'Absent: plain.')) }),
+    ),
+  ),
   sentMs: time,
   editedMs: Type.Optional(time),
   deleted: Type.Optional(Type.Literal(true)),
@@ -176,6 +181,17 @@ export const messageChanges = {
       ]),
       operationId: 'sendFile',
       summary: 'Send a file that was uploaded.',
+    },
+  },
+  'press-button': {
+    scope: 'send',
+    fields: { ...amendable, button: Type.String({ description: 'Its `id`.' }) },
+    answer: sent,
+    isExclusive: true,
+    http: {
+      ...toConversation('messages/:sequence/press', ['UNKNOWN_MESSAGE', 'UNKNOWN_HOOK']),
+      operationId: 'pressButton',
+      summary: 'Press a button of a bot’s message: replies with its label.',
     },
   },
   edit: amendment({

@@ -16,14 +16,14 @@ const quietUntilMs = Type.Optional(
 const picture = Type.String({
   description: `PNG, JPEG or WebP in base64, at most ${limits.pictureChars} characters; empty: none.`,
 });
-const person = closed({
-  name: text,
-  displayName: Type.Optional(text),
+/** Each is absent unless it is set. */
+export const statusFields = {
   statusText: Type.Optional(text),
   statusEmoji: Type.Optional(text),
   quietUntilMs,
   picture: Type.Optional(Type.Integer({ description: 'Changes with the picture.' })),
-});
+};
+const person = closed({ name: text, displayName: Type.Optional(text), ...statusFields });
 
 export const peopleChanges = {
   'set-status': change({

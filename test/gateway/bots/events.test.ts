@@ -194,3 +194,31 @@ t.test(
     t.match(await call(second, 'GET', '/account', undefined, { token }), { status: 401 });
   },
 );
+
+t.test(
+  'events: changes of people, topics and pins arrive without a cursor, those of private groups for members only',
+  async (t) => {
+    const login = { token: await join(first, 'yan') };
+    const own = await EventReader.open(second, login.token);
+    const other = await EventReader.open(second, await join(first, 'zed'));
+    await Promise.all([own.next('caught-up'), other.next('caught-up')]);
+    const yan = await NativeClient.join(first.httpPort, 'yan');
+    const { conversation } = Object(
+      (await yan.change({ op: 'create-group', group: 'plans', private: true })).value,
+    );
+    await yan.change({ op: 'describe-group', group: 'plans', topic: 'May' });
+    await yan.change({ op: 'send', to: '#plans', text: 'root' });
+    await yan.change({ op: 'pin', conversation, sequence: 1 });
+    await yan.change({ op: 'send', to: '#plans', text: 'reply', thread: 1 });
+    await yan.change({ op: 'set-status', text: 'away' });
+    for (const what of ['group', 'pin', 'person'])
+      t.equal((await own.next('changed', ({ data }) => data.what === what)).id, null);
+    t.match(await own.next('message', ({ data }) => data.text === 'reply'), { data: { thread: 1 } });
+    t.match(await other.next('changed'), { data: { person: { name: 'yan', statusText: 'away' } } });
+    t.notMatch(JSON.stringify(other.events), 'plans');
+    t.match(await call(third, 'PATCH', '/account', { displayName: 'Yan' }, login), {
+      body: { displayName: 'Yan', statusText: 'away' },
+    });
+    for (const one of [own, other, yan]) one.close();
+  },
+);

@@ -59,6 +59,7 @@ function startRunner(hooks = 1, format = 3) {
   };
   const runner = new HookRunner({
     cluster: 'c',
+    origin: 'https://chat.example',
     view: world.machine,
     store: { readStream: read },
     clock,

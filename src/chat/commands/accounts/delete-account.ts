@@ -47,6 +47,7 @@ export function removeAccount(context: Context): void {
   tables.preferences.remove(actor.id, tables.conversations.lobby.id);
   tables.threads.removeFollower(actor.id);
   tables.profiles.remove(actor.id);
+  tables.push.removeOf(actor.id);
   tables.hooks.removeOf(actor.id);
   tables.conversations.leaveDirect(actor.id);
   tables.senders.remove(actor.id);

@@ -1,10 +1,11 @@
 import { groupNameIn, lobbyName } from '../../../base/addresses.ts';
 import { limits } from '../../../base/limits.ts';
-import { text, textOrNull } from '../../codecs/fields.ts';
+import { optional, text, textOrNull } from '../../codecs/fields.ts';
 import type { Conversation } from '../../conversations/conversation.ts';
 import { directConversationId } from '../../conversations/conversations.ts';
 import { foldName } from '../../names/names.ts';
 import { isDisplayName } from '../../names/profile-fields.ts';
+import { botSettings } from '../../rows/conversation-rows.ts';
 import type { Account, RejectionCode } from '../../vocabulary/types.ts';
 import { command } from '../command.ts';
 import { accept, type Context, reject } from '../context.ts';
@@ -13,8 +14,8 @@ import { ownedGroup } from '../groups/group-rights.ts';
 /** For the owner of a group, or either side of a direct conversation. A repetition returns the same webhook. */
 export const createHook = command({
   kind: 'create-hook',
-  tag: 105,
-  since: 2,
+  tag: 160,
+  since: ({ bot }) => (bot === undefined ? 2 : 5),
   by: 'account',
   fields: {
     /** As in `send`. */
@@ -22,10 +23,12 @@ export const createHook = command({
     name: text,
     /** Null for an incoming webhook. */
     url: textOrNull,
+    bot: optional('bot', botSettings),
   },
+  shorter: [{ tag: 105, fields: ['to', 'name', 'url'] }],
   apply(context, command) {
     const { actor, entry, tables } = context;
-    const { to, name, url } = command;
+    const { to, name, url, bot } = command;
     if (actor.kind === 'guest') return reject('DENIED');
     if (!isDisplayName(name)) return reject('BAD_DISPLAY_NAME');
     if (url !== null && url.length > limits.hookUrlChars) return reject('TOO_LONG');
@@ -34,9 +37,15 @@ export const createHook = command({
     const others = tables.hooks.in(target.id);
     const namesake = others.find((other) => other.name === name);
     if (namesake !== undefined) {
-      const isSame = namesake.account === actor.id && namesake.url === url;
+      const isSame =
+        namesake.account === actor.id &&
+        namesake.url === url &&
+        namesake.bot?.command === bot?.command &&
+        namesake.bot?.form === bot?.form;
       return isSame ? accept({ kind: 'hook-created', hook: namesake.id }) : reject('NAME_TAKEN');
     }
+    if (bot?.command && others.some((other) => other.bot?.command === bot.command))
+      return reject('NAME_TAKEN');
     const isFull = others.length >= limits.hooksPerConversation || tables.hooks.size >= limits.hooks;
     if (isFull) return reject('LIMIT_REACHED');
     tables.hooks.add({
@@ -51,6 +60,7 @@ export const createHook = command({
       failures: 0,
       fault: '',
       suspended: false,
+      ...(bot && { bot }),
     });
     return accept({ kind: 'hook-created', hook: entry.index });
   },

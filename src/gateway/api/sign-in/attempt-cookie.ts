@@ -2,12 +2,11 @@
  * What a node has to remember while somebody is at the identity provider. It travels in a cookie, encrypted with a key that all nodes derive
  * from the cluster key, so that any node can finish what another began.
  */
-import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto';
 import { type Static, Type } from '@sinclair/typebox';
-import { Value } from '@sinclair/typebox/value';
 import { parseCookie, stringifySetCookie } from 'cookie';
 import type { Clock } from '../../../base/clock.ts';
 import type { SecureBytes } from '../../secrets/identifiers.ts';
+import { Sealer } from '../../secrets/sealer.ts';
 
 const attemptSchema = Type.Object({
   /** Id of the provider. */
@@ -22,9 +21,6 @@ const attemptSchema = Type.Object({
 
 export type Attempt = Static<typeof attemptSchema>;
 
-const cipher = 'aes-256-gcm';
-const ivBytes = 12;
-const tagBytes = 16;
 /** Time to log in at the provider. */
 const attemptMs = 10 * 60_000;
 
@@ -35,18 +31,18 @@ export interface AttemptCookiesOptions {
 }
 
 export class AttemptCookies {
-  readonly #key: Buffer;
+  readonly #sealer: Sealer<typeof attemptSchema>;
   readonly #options: AttemptCookiesOptions;
 
   constructor(options: AttemptCookiesOptions) {
     this.#options = options;
-    this.#key = createHmac('sha256', options.clusterKey).update('conclave sign-in').digest();
+    this.#sealer = new Sealer(options.clusterKey, 'conclave sign-in', attemptSchema, options.secureBytes);
   }
 
   /** The value of a `Set-Cookie` header. */
   set(attempt: Omit<Attempt, 'untilMs'>): string {
     const untilMs = this.#options.clock.wallMs() + attemptMs;
-    const value = this.#seal({ ...attempt, untilMs });
+    const value = this.#sealer.seal({ ...attempt, untilMs });
     const options = { ...attributes(attempt.origin), maxAge: attemptMs / 1_000 };
     return stringifySetCookie(nameFor(attempt.origin), value, options);
   }
@@ -59,36 +55,12 @@ export class AttemptCookies {
   read(header: string | undefined): Attempt | null {
     const cookies = parseCookie(header ?? '');
     for (const name of [secureName, plainName]) {
-      const attempt = this.#open(cookies[name] ?? '');
+      const attempt = this.#sealer.open(cookies[name] ?? '');
       // Another host of the same domain could set the plain name for a page that was loaded over TLS.
       if (attempt === null || nameFor(attempt.origin) !== name) continue;
       return attempt.untilMs < this.#options.clock.wallMs() ? null : attempt;
     }
     return null;
-  }
-
-  #seal(attempt: Attempt): string {
-    const iv = this.#options.secureBytes(ivBytes);
-    const sealing = createCipheriv(cipher, this.#key, iv);
-    const text = Buffer.concat([sealing.update(JSON.stringify(attempt)), sealing.final()]);
-    return Buffer.concat([iv, sealing.getAuthTag(), text]).toString('base64url');
-  }
-
-  #open(value: string): Attempt | null {
-    const bytes = Buffer.from(value, 'base64url');
-    if (bytes.length <= ivBytes + tagBytes) return null;
-    const opening = createDecipheriv(cipher, this.#key, bytes.subarray(0, ivBytes), {
-      authTagLength: tagBytes,
-    });
-    opening.setAuthTag(bytes.subarray(ivBytes, ivBytes + tagBytes));
-    try {
-      const text = Buffer.concat([opening.update(bytes.subarray(ivBytes + tagBytes)), opening.final()]);
-      const attempt: unknown = JSON.parse(text.toString());
-      return Value.Check(attemptSchema, attempt) ? attempt : null;
-    } catch {
-      // Forged, damaged, or of another cluster on this host.
-      return null;
-    }
   }
 }
 

@@ -23,10 +23,6 @@ const namedColours = new Map([
   ['danger', '#ff0000'],
 ]);
 
-export function isSlack(payload: Payload): boolean {
-  return ['text', 'blocks', 'attachments'].some((key) => payload.has(key));
-}
-
 export function slackText(payload: Payload): string {
   const text = (payload.is('mrkdwn', false) ? literal : fromMrkdwn)(payload.text('text'));
   // Beside blocks, `text` repeats them for notifications.

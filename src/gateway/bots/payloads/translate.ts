@@ -7,25 +7,32 @@ import { gitHubText, isGitHub } from './github.ts';
 import { gitLabText, isGitLab } from './gitlab.ts';
 import type { Payload } from './payload.ts';
 import { isSentry, sentryText } from './sentry.ts';
-import { isSlack, slackText } from './slack.ts';
+import { slackText } from './slack.ts';
 
 /** Null for an event that is not worth a message. Throws `CodedError` BAD_REQUEST if there is nothing to show. */
 export function translate(payload: Payload, headers: IncomingHttpHeaders = {}): string | null {
-  const text = textOf(payload, headers);
+  // In this order, since Gitea sends `X-GitHub-Event` with Slack's and Discord's forms too.
+  const text = chatText(payload) || eventText(payload, headers);
   if (text === null) return null;
-  // Build logs bring the colour sequences of terminals, and senders cut texts in the middle of an emoji.
-  const clean = text.replace(/(?![\n\t])\p{Cc}(?:\[[\d;]*[mK])?/gu, '').replace(/\p{Surrogate}/gu, '\ufffd');
-  if (clean.trim() !== '') return clean;
+  if (text !== '') return printable(text);
   throw new CodedError(
     'BAD_REQUEST',
     'The body holds no message: send "text", "blocks", "attachments", "content" or "embeds", or an event of GitHub, GitLab, Grafana, Alertmanager or Sentry.',
   );
 }
 
-function textOf(payload: Payload, headers: IncomingHttpHeaders): string | null {
-  // Bodies count before headers: Gitea sends `X-GitHub-Event` with Slack's and Discord's forms too.
-  if (isDiscord(payload)) return discordText(payload);
-  if (isSlack(payload)) return slackText(payload);
+/** Of a message for Slack or Discord; empty for anything else. */
+export function chatText(payload: Payload): string {
+  const text = printable(isDiscord(payload) ? discordText(payload) : slackText(payload));
+  return text.trim() === '' ? '' : text;
+}
+
+/** Build logs bring the colour sequences of terminals, and senders cut texts in the middle of an emoji. */
+function printable(text: string): string {
+  return text.replace(/(?![\n\t])\p{Cc}(?:\[[\d;]*[mK])?/gu, '').replace(/\p{Surrogate}/gu, '\ufffd');
+}
+
+function eventText(payload: Payload, headers: IncomingHttpHeaders): string | null {
   if (isAlert(payload)) return alertText(payload);
   if (isGitLab(payload)) return gitLabText(payload);
   if (isSentry(payload) || 'sentry-hook-resource' in headers) return sentryText(payload);

@@ -1,0 +1,134 @@
+import { setMaxListeners } from 'node:events';
+import type { Clock, Timer } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Command } from '../../chat/commands/registry.ts';
+import type { ChatEvent, ConversationId } from '../../chat/vocabulary/types.ts';
+import type { ChatView } from '../../chat/vocabulary/view.ts';
+import type { Audience, Notification, Span } from './audience.ts';
+import { concurrency, PushQueue } from './push-queue.ts';
+import type { PushOutcome, PushSender } from './push-sender.ts';
+
+export interface PushRunnerOptions {
+  readonly view: ChatView;
+  readonly audience: Audience;
+  readonly sender: Pick<PushSender, 'send'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly proposeOwn: (command: Command) => Promise<{ readonly kind: string }>;
+}
+
+/** Time in which a reader who looks at a conversation marks a message as read, and is not notified. */
+const roundMs = 2_000;
+const endedPerCommand = 500;
+
+/** Sends notifications during one term of this node as the leader, beginning at the replicated cursor. Has no timer while nothing is to do. */
+export class PushRunner {
+  readonly #options: PushRunnerOptions;
+  readonly #queue: PushQueue;
+  readonly #term = new AbortController();
+  /** Subscriptions to remove: log index by id. */
+  readonly #ended = new Map<string, number>();
+  /** Messages for the next round, and the highest log index of all so far. */
+  #arrived = new Map<ConversationId, Span>();
+  #arrivedIndex = 0;
+  /** Notifications up to this log index have been queued. */
+  #queuedIndex = 0;
+  #round: Timer | null = null;
+
+  constructor(options: PushRunnerOptions) {
+    this.#options = options;
+    this.#queue = new PushQueue((notification) => this.#send(notification), options.clock, options.logger);
+    // Requests that are closing still listen.
+    setMaxListeners(2 * concurrency, this.#term.signal);
+  }
+
+  /** Entries that this node has yet to apply follow as events. */
+  start(): void {
+    const { view } = this.#options;
+    for (const account of view.push.accounts()) {
+      for (const { id, index, session } of view.push.of(account)) {
+        if (view.session(session) === undefined) this.#ended.set(id, index);
+      }
+      for (const { id, firstSequence, lastSequence, lastIndex } of view.conversationsOf(account)) {
+        if (lastIndex > view.push.cursor) this.#note(id, firstSequence, lastSequence, lastIndex);
+      }
+    }
+    this.#schedule();
+  }
+
+  applied(events: readonly ChatEvent[]): void {
+    if (this.#options.view.push.size === 0) return;
+    for (const event of events) {
+      if (event.kind !== 'message') continue;
+      const { conversation, sequence, index } = event.message;
+      this.#note(conversation, sequence, sequence, index);
+    }
+    this.#schedule();
+  }
+
+  /** Resolves when the progress is recorded, or could not be. */
+  stop(): Promise<void> {
+    const recorded = this.#record();
+    this.#term.abort();
+    this.#round?.cancel();
+    this.#queue.clear();
+    return recorded;
+  }
+
+  #note(id: ConversationId, first: number, last: number, index: number): void {
+    const known = this.#arrived.get(id) ?? { first, last };
+    this.#arrived.set(id, { first: Math.min(first, known.first), last: Math.max(last, known.last) });
+    this.#arrivedIndex = Math.max(this.#arrivedIndex, index);
+  }
+
+  #schedule(): void {
+    const { view, clock } = this.#options;
+    if (this.#round !== null || this.#term.signal.aborted) return;
+    if (this.#arrivedIndex <= view.push.cursor && this.#ended.size === 0) return;
+    const [spans, index] = [this.#arrived, this.#arrivedIndex];
+    this.#arrived = new Map();
+    this.#round = clock.after(roundMs, () => void this.#run(spans, index));
+  }
+
+  async #run(spans: ReadonlyMap<ConversationId, Span>, index: number): Promise<void> {
+    const { view, audience, clock, logger } = this.#options;
+    const after = Math.max(this.#queuedIndex, view.push.cursor);
+    try {
+      for (const [id, span] of spans) {
+        const found = await audience.find(id, span, after, clock.wallMs());
+        if (this.#term.signal.aborted) return;
+        for (const notification of found) this.#queue.add(notification);
+      }
+      this.#queuedIndex = index;
+      this.#queue.flush();
+      await this.#record();
+    } catch (error) {
+      logger.error({ cause: String(error) }, 'push notifications are delayed');
+      for (const [id, { first, last }] of spans) this.#note(id, first, last, index);
+    }
+    this.#round = null;
+    this.#schedule();
+  }
+
+  async #send({ subscription: { id, index }, message }: Notification): Promise<PushOutcome> {
+    const { view, audience, sender, clock } = this.#options;
+    const subscription = view.push.byId(id);
+    if (subscription?.index !== index || !audience.isDue(subscription.account, message, clock.wallMs()))
+      return { kind: 'done' };
+    const hasEnded = view.session(subscription.session) === undefined;
+    const outcome: PushOutcome = hasEnded
+      ? { kind: 'ended' }
+      : await sender.send({ subscription, message }, this.#term.signal);
+    if (outcome.kind === 'ended') this.#ended.set(id, index);
+    return outcome;
+  }
+
+  async #record(): Promise<void> {
+    const { view, proposeOwn } = this.#options;
+    const cursor = Math.min(this.#queuedIndex, this.#queue.oldestIndex() - 1);
+    const ended = [...this.#ended].slice(0, endedPerCommand).map(([id, index]) => ({ id, index }));
+    if (cursor <= view.push.cursor && ended.length === 0) return;
+    const { kind } = await proposeOwn({ kind: 'note-push', cursor, ended });
+    if (kind === 'applied') for (const { id } of ended) this.#ended.delete(id);
+  }
+}
