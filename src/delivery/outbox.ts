@@ -265,7 +265,9 @@ export class Outbox implements Subscriber {
   #watchStall(): void {
     const stuck = this.#window >= limits.outboxBytes && (this.#behind || this.#waiting() > 0);
     if (!stuck || this.#stall !== null || this.#closed) return;
-    this.#stall = this.#ports.clock.after(stallMs, () => this.#cut('SLOW_READER'));
+    this.#stall = this.#ports.clock.after(this.#options.sink.stallMs ?? stallMs, () =>
+      this.#cut('SLOW_READER'),
+    );
   }
 
   #cut(code: ErrorCode, cause?: unknown): void {

@@ -41,6 +41,8 @@ export interface AmendmentPush {
 export interface Sink {
   /** The transport holds more unsent data than allowed. */
   readonly lags: boolean;
+  /** Replaces the outbox's `stallMs`. */
+  readonly stallMs?: number;
   /**
    * Delivers a message. Returns its size in bytes, to be reported to `Outbox.taken` once sent; 0 when this client does not get the message.
    */

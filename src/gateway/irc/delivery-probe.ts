@@ -13,9 +13,9 @@ export const firstPingMs = 1_000;
 const pauseMs = { least: 50, perConnection: 2, most: 1_000 };
 /** irssi's flood protection sends a typed line only 2.2 to 2.7 s after the previous line, also if that was a PONG. */
 export const throttledPauseMs = 3_000;
-/** A late answer has waited in a send queue, such as ZNC's, where PONGs displace what the user types. */
+/** Two late answers in a row have waited in a send queue, such as ZNC's, where PONGs displace what the user types. */
 const lateAnswerMs = 900;
-export const latePauseMs = 10_000;
+export const queuedPauseMs = 5_000;
 
 export class DeliveryProbe {
   /** The client delays its commands after each PONG. */
@@ -25,6 +25,7 @@ export class DeliveryProbe {
   readonly #device: Device;
   #written = 0;
   #confirmed = 0;
+  #lateAnswers = 0;
   #ping: { readonly index: number; readonly sentMs: number } | null = null;
   /** Null before the first answer. */
   #nextPingMs: number | null = null;
@@ -74,7 +75,8 @@ export class DeliveryProbe {
   }
 
   #pauseAfter(answerMs: number): number {
-    if (answerMs > lateAnswerMs) return latePauseMs;
+    if (this.#lateAnswers < 2) this.#lateAnswers = answerMs > lateAnswerMs ? this.#lateAnswers + 1 : 0;
+    if (this.#lateAnswers === 2) return queuedPauseMs;
     if (this.isThrottled) return throttledPauseMs;
     const sharedMs = pauseMs.perConnection * this.#network.devices.connections;
     return Math.min(Math.max(pauseMs.least, sharedMs), pauseMs.most);

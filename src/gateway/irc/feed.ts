@@ -23,6 +23,8 @@ const formCapabilities = ['server-time', 'message-tags', 'account-tag', 'batch',
 
 export class Feed implements Sink {
   readonly wantsEveryReaction = true;
+  /** Long, because a client that is cut has confirmed nothing: on a slow link it would start the same replay forever. */
+  readonly stallMs = 60_000;
   readonly #client: Client;
   readonly #account: Account;
   readonly #channels: Channels;

@@ -1,4 +1,5 @@
 /** Positions and ranges of messages. The caller checks that the account may read the conversation. */
+import { groupMark, lobbyName } from '../../base/addresses.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ConversationView } from '../../chat/vocabulary/view.ts';
 import type { MessageEntry } from '../../protocol/requests.ts';
@@ -51,11 +52,12 @@ export async function readRange(
 export async function lastSentBy(
   { service }: Network,
   account: AccountId,
-  { id, lastSequence }: ConversationView,
+  { id, kind, lastSequence }: ConversationView,
   wallMs: number,
 ): Promise<number> {
+  const address = kind === 'lobby' ? groupMark + lobbyName : id;
   const { value: page } = await service.history
-    .pages(account, { op: 'history', with: id, since: wallMs + 1, limit: 1 })
+    .pages(account, { op: 'history', with: address, since: wallMs + 1, limit: 1 })
     .next();
   const later = page?.[0];
   return later === undefined ? lastSequence : later.sequence - 1;

@@ -3,6 +3,7 @@ import { CodedError, errorTable } from '../../base/errors.ts';
 import type { ChangeRequest } from '../../protocol/operations.ts';
 import type { Reply, Success } from '../../protocol/requests.ts';
 import { ConnectionContext } from '../connections/context.ts';
+import { scopeFault } from '../requests/scopes.ts';
 import type { Network } from './network.ts';
 import type { Refusals } from './refusals.ts';
 
@@ -31,6 +32,12 @@ export class Requests {
     if (reply.kind === 'receipt') return reply.value;
     if (reply.kind === 'unknown') throw new CodedError('UNKNOWN_OUTCOME');
     throw refusals?.(reply.code, reply.text) ?? new CodedError(reply.code, reply.text);
+  }
+
+  /** For what reaches other people without a request. Throws `CodedError`. */
+  requireSendScope(): void {
+    const fault = scopeFault(this.context.identity, 'send');
+    if (fault !== null) throw new CodedError(fault.code, fault.text);
   }
 
   /** Logs out, or deletes a guest. One attempt suffices: sessions and guests expire. */

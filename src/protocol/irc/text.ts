@@ -7,6 +7,8 @@ const hexColour = '\\x04(?:[0-9a-f]{6}(?:,[0-9a-f]{6})?)?';
 const style = '[\\x02\\x0f\\x11\\x16\\x1d-\\x1f]';
 const formatting = new RegExp(`${colour}|${hexColour}|${style}`, 'gi');
 const ctcpMark = '\x01';
+/** Further line breaks are shown as `\n`: each line costs every reader a prefix and tags. */
+const separateLines = 250;
 
 export function stripFormatting(text: string): string {
   return text.replace(formatting, '');
@@ -28,8 +30,8 @@ export interface TextPart {
 /** At least one part. Splits behind a space where there is one, and drops blank lines. `maxBytes` must hold any character. */
 export function splitText(text: string, maxBytes: number): readonly TextPart[] {
   const parts: TextPart[] = [];
-  for (const line of text.split(/[\r\n]/)) {
-    if (line.trim() === '') continue;
+  const lines = text.split(/[\r\n]/).filter((line) => line.trim() !== '');
+  for (const line of [...lines.slice(0, separateLines), lines.slice(separateLines).join('\n')]) {
     let rest = escapeLine(line.replaceAll('\t', '    '));
     for (let isContinuation = false; rest !== ''; isContinuation = true) {
       const fitting = truncate(rest, maxBytes);

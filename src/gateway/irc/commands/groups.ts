@@ -1,11 +1,10 @@
 /** Commands that change groups and their members. */
 import { groupNameIn } from '../../../base/addresses.ts';
-import { CodedError, errorTable } from '../../../base/errors.ts';
+import { errorTable } from '../../../base/errors.ts';
 import { isGroupName } from '../../../chat/names/names.ts';
 import { wordsOf } from '../../../protocol/irc/message.ts';
 import { stripFormatting } from '../../../protocol/irc/text.ts';
 import type { ChangeRequest } from '../../../protocol/operations.ts';
-import { scopeFault } from '../../requests/scopes.ts';
 import { channelOf, lobby, topicLines } from '../channel-lines.ts';
 import { about, Failure, NumericError, type Refusals } from '../refusals.ts';
 import type { User } from '../user.ts';
@@ -94,8 +93,7 @@ export const groupCommands: Commands = {
       const group = requireOwnGroup(user, target);
       const { name: channel, isPrivate } = channelOf(network, group);
       if (group.includes(invited.id)) throw new NumericError('userOnChannel', [invited.name, channel]);
-      const fault = scopeFault(user.requests.context.identity, 'send');
-      if (fault !== null) throw new CodedError(fault.code, fault.text);
+      user.requests.requireSendScope();
       // An outsider cannot join a private group, and may not learn its name.
       if (isPrivate)
         await changeGroup(

@@ -22,6 +22,7 @@ export const peopleCommands: Commands = {
     usage: '[:<text>]',
     help: 'Marks you as away or, without a text, as back.',
     run(user, { params }) {
+      user.requests.requireSendScope();
       user.away = commentOf(params[0]);
       user.network.directory.notes.update(user.account.id, { away: user.away });
       user.output.replyNumeric(user.away === '' ? 'unaway' : 'nowAway');
