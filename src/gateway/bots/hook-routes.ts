@@ -184,6 +184,7 @@ function addUrlPosts(scope: FastifyInstance, { service }: Resources, authenticat
     scope.post<ByUrl>(`/hooks/:id/:token${suffix}`, options, async (request, reply) => {
       const { body = Buffer.alloc(0), headers, query, ip } = request;
       const payload = await readPayload(body, headers['content-type']);
+      const answersAsDiscord = isDiscord(payload);
       const text = translate(payload, headers);
       if (text === null) return 'ok: this event makes no message';
       const hook = authenticator.hookOf(request);
@@ -199,7 +200,7 @@ function addUrlPosts(scope: FastifyInstance, { service }: Resources, authenticat
         if (sent.op === 'send') index = sent.index;
       }
       // Senders check for the answer of the chat that they were written for.
-      if (!isDiscord(payload)) return 'ok';
+      if (!answersAsDiscord) return 'ok';
       return /^(?:true|1)$/i.test(String(query.wait))
         ? { id: String(index), content: text }
         : reply.code(204).send();

@@ -18,7 +18,7 @@ const keepFailureMs = 60_000;
 const cacheBytes = 16 * MIB;
 /** Estimate for the URL and the texts of an entry. */
 const entryBytes = 4 * KIB;
-/** For the queue, the page and its picture together. Below the time after which clients give up on a node. */
+/** For the queue, the page and its picture together. Below `limits.operationMs`, within which every request is answered. */
 const deadlineMs = 4_000;
 const concurrency = 8;
 const maxWaiting = 128;

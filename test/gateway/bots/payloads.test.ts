@@ -193,3 +193,10 @@ t.test('split: loses nothing, fits the limit, and continues code as code', async
   }
   t.throws(() => splitText('x'.repeat(200_000)), { code: 'TOO_LONG' });
 });
+
+t.test('body: work is limited by what is shown, not by what is sent', async (t) => {
+  const read = async (value: object) => translate(await readPayload(Buffer.from(JSON.stringify(value))));
+  await t.rejects(read({ attachments: Array(20_000).fill({}) }), { code: 'TOO_LONG' });
+  await t.rejects(read({ text: '*a* '.repeat(200_000) }), { code: 'TOO_LONG' });
+  t.match(await read({ alerts: Array(10_000).fill(servicePayloads.grafana.alerts[0]) }), '9990 more');
+});

@@ -23,7 +23,9 @@ export function alertText(payload: Payload): string {
   const isResolved = (alert: Payload): boolean =>
     (alert.text('status') || payload.text('status')) === 'resolved';
   // Firing alerts come first, since a long list is cut.
-  const alerts = [...payload.list('alerts')].sort((a, b) => Number(isResolved(a)) - Number(isResolved(b)));
+  const all = payload.list('alerts');
+  const resolved = new Set(all.filter(isResolved));
+  const alerts = [...all.filter((alert) => !resolved.has(alert)), ...resolved];
   const total = alerts.length + (Number(payload.text('truncatedAlerts')) || 0);
   return paragraphs(firstOf(alerts, (alert) => oneAlert(alert, isResolved(alert)), total));
 }

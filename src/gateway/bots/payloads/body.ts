@@ -6,22 +6,28 @@ import { lines, title } from './markdown.ts';
 import { Payload } from './payload.ts';
 
 const maxFormFields = 100;
+/** Translation shares the thread with Raft's heartbeats. Four times the longest text. */
+const budgetChars = 512 * 1_024;
 
 /** Rejects with `CodedError` BAD_REQUEST, BAD_ENCODING or UNKNOWN_CHARSET. */
 export async function readPayload(body: Uint8Array, contentType = ''): Promise<Payload> {
-  if (/^multipart\/form-data/i.test(contentType)) return new Payload(await readMultipart(body, contentType));
+  return new Payload(await readValue(body, contentType), { left: budgetChars });
+}
+
+async function readValue(body: Uint8Array, contentType: string): Promise<unknown> {
+  if (/^multipart\/form-data/i.test(contentType)) return await readMultipart(body, contentType);
   const charset = charsetOf(contentType);
   const text = decodeText(body, charset).trim();
-  if (text.startsWith('{')) return new Payload(requireJson(text));
-  if (/^text\/plain/i.test(contentType) && !text.startsWith('payload=')) return new Payload({ text });
+  if (text.startsWith('{')) return requireJson(text);
+  if (/^text\/plain/i.test(contentType) && !text.startsWith('payload=')) return { text };
   // Scripts write `payload={…}` without escaping its `&`, `+` and `%`.
   const unescaped = text.startsWith('payload={') ? parseJson(text.slice('payload='.length)) : undefined;
-  if (unescaped !== undefined) return new Payload(unescaped);
+  if (unescaped !== undefined) return unescaped;
   const fields = text.split('&', maxFormFields).map((pair) => {
     const [name = ''] = pair.split('=', 1);
     return [name, decodeField(pair.slice(name.length + 1), charset)] as const;
   });
-  return new Payload(contentOf(Object.fromEntries(fields)));
+  return contentOf(Object.fromEntries(fields));
 }
 
 /** `URLSearchParams` knows UTF-8 only. */
@@ -61,10 +67,13 @@ function requireJson(text: string): unknown {
 /** Undefined: no JSON. Takes line breaks and tabs within strings, which shell scripts put there. */
 function parseJson(text: string): unknown {
   let isInString = false;
-  const escaped = text.replace(/\\.|["\p{Cc}]/gu, (found) => {
-    if (found === '"') isInString = !isInString;
-    return isInString && found < ' ' ? JSON.stringify(found).slice(1, -1) : found;
-  });
+  const escaped =
+    text.length > budgetChars
+      ? text
+      : text.replace(/\\.|["\p{Cc}]/gu, (found) => {
+          if (found === '"') isInString = !isInString;
+          return isInString && found < ' ' ? JSON.stringify(found).slice(1, -1) : found;
+        });
   try {
     return JSON.parse(escaped);
   } catch (error) {

@@ -1,14 +1,27 @@
+import { CodedError } from '../../../base/errors.ts';
+
+/** Work that is left, in characters. Shared by all parts of a payload. */
+interface Budget {
+  left: number;
+}
+
+/** Of looking at one field or list item. */
+const accessCost = 8;
+
 /** JSON of another service. Services add, drop and retype fields, so a field that is missing or of another type reads as empty. */
 export class Payload {
   readonly #value: unknown;
+  readonly #budget: Budget;
 
-  constructor(value: unknown) {
+  /** Reading beyond the budget throws `CodedError` TOO_LONG. What is not read costs nothing. */
+  constructor(value: unknown, budget: Budget = { left: Number.POSITIVE_INFINITY }) {
+    this.#budget = budget;
     this.#value = value;
   }
 
   /** `path`: keys with dots between them; empty for the value itself. */
   at(path: string): Payload {
-    return new Payload(this.#read(path));
+    return new Payload(this.#read(path), this.#budget);
   }
 
   has(path: string): boolean {
@@ -26,7 +39,7 @@ export class Payload {
 
   list(path: string): readonly Payload[] {
     const value = this.#read(path);
-    return Array.isArray(value) ? value.map((item) => new Payload(item)) : [];
+    return Array.isArray(value) ? value.map((item) => new Payload(item, this.#budget)) : [];
   }
 
   /** The keys of an object with their texts. */
@@ -40,6 +53,11 @@ export class Payload {
     for (const key of path === '' ? [] : path.split('.')) {
       value = isObject(value) && Object.hasOwn(value, key) ? value[key] : undefined;
     }
+    const size =
+      typeof value === 'string' ? value.length : Array.isArray(value) ? value.length * accessCost : 0;
+    this.#budget.left -= accessCost + size;
+    if (this.#budget.left < 0)
+      throw new CodedError('TOO_LONG', 'The message has too much text or too many parts.');
     return value;
   }
 }

@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { CodedError } from '../../../base/errors.ts';
 import { alertText, isAlert } from './alerts.ts';
-import { discordText, isDiscord } from './discord.ts';
+import { discordText } from './discord.ts';
 import { gitHubText, isGitHub } from './github.ts';
 import { gitLabText, isGitLab } from './gitlab.ts';
 import type { Payload } from './payload.ts';
@@ -23,7 +23,7 @@ export function translate(payload: Payload, headers: IncomingHttpHeaders = {}): 
 
 /** Of a message for Slack or Discord; empty for anything else. */
 export function chatText(payload: Payload): string {
-  const text = printable(isDiscord(payload) ? discordText(payload) : slackText(payload));
+  const text = printable(discordText(payload) || slackText(payload));
   return text.trim() === '' ? '' : text;
 }
 
