@@ -42,7 +42,7 @@ export class Outbound implements OutboundPorts {
     const { config, node, engine, view, clock, logger } = this.#options;
     const { secrets, rules } = this.push;
     const contact = config.push.contact ?? `https://${new URL(publicOrigin(config, node)).hostname}`;
-    const sender = new PushSender({ secrets, caller: new GuardedCaller(clock, rules), clock, contact });
+    const sender = new PushSender({ secrets, view, caller: new GuardedCaller(clock, rules), clock, contact });
     const audience = new Audience(view, history);
     const follow = (leader: number | null): void => {
       if ((leader === node) === (this.#runner !== null)) return;

@@ -56,7 +56,7 @@ export class IndexFile {
       try {
         for (const id of gone) this.#forget(id);
         for (const id of removed) this.#remove(id);
-        for (const { id, conversation, sequence, sentMs = 0, text, scopes } of documents) {
+        for (const { id, conversation, sequence, sentMs, text, scopes } of documents) {
           database.run('insert or replace into words(rowid, text, scope) values (?, ?, ?)', [
             id,
             indexed(text),

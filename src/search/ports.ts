@@ -7,7 +7,7 @@ export interface SearchDocument {
   readonly id: number;
   readonly conversation: ConversationId;
   readonly sequence: number;
-  readonly sentMs?: number;
+  readonly sentMs: number;
   readonly text: string;
   readonly scopes: readonly string[];
 }

@@ -4,7 +4,6 @@ import { shortLine } from '../../base/shorten.ts';
 import type { Preview } from '../../protocol/operations/outbound.ts';
 import type { OutboundCaller, OutboundContent } from '../http/outbound-caller.ts';
 import type { HookAddressRules } from '../requests/hook-address.ts';
-import { readPageHead } from './page-head.ts';
 
 export type PagePreview = Omit<Preview, 'url'>;
 
@@ -45,6 +44,8 @@ export class PreviewFetcher {
       return { title: shortLine(page.url.pathname.split('/').at(-1) || page.url.host, 200), image: itself };
     const type = page.headers['content-type'] ?? 'text/html';
     if (!/html/i.test(type)) return null;
+    // Loaded when first needed: most nodes have previews off.
+    const { readPageHead } = await import('./page-head.ts');
     const { title, description, site, image: source } = readPageHead(decompressed(page), type);
     if (title === '') return null;
     const image = source === '' ? null : imageOf(await this.#get(source, page.url.href, imageBytes, signal));

@@ -11,7 +11,7 @@ interface Pending {
   dueMs: number;
 }
 
-export const concurrency = 32;
+export const concurrency = 16;
 const maxPending = 100_000;
 /** Short in sum, since a pending notification holds back the cursor, and the next leader repeats what is above it. */
 const retriesMs = [2_000, 8_000, 30_000, 120_000];
@@ -23,7 +23,8 @@ export class PushQueue {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #pending = new Map<string, Pending>();
-  readonly #due = new Set<string>();
+  /** Keys by account. Accounts take turns. */
+  readonly #due = new Map<AccountId, string[]>();
   /** One request for each account, so that nobody's slow endpoints delay the others. */
   readonly #busy = new Set<AccountId>();
   #dropped = 0;
@@ -44,7 +45,7 @@ export class PushQueue {
   }
 
   add(notification: Notification): void {
-    const key = `${notification.subscription.id} ${notification.message.conversation}`;
+    const key = `${notification.subscription.index} ${notification.message.conversation}`;
     const known = this.#pending.get(key);
     const backoff = known !== undefined && Number.isFinite(known.dueMs) ? known : { failures: 0, dueMs: 0 };
     if (known === undefined && this.#pending.size >= maxPending) this.#drop('too many are waiting');
@@ -57,7 +58,14 @@ export class PushQueue {
       this.#logger.warn({ count: this.#dropped, fault: this.#fault }, 'push notifications were given up');
     this.#dropped = 0;
     const nowMs = this.#clock.monotonicMs();
-    for (const [key, { dueMs }] of this.#pending) if (dueMs <= nowMs) this.#due.add(key);
+    for (const keys of this.#due.values()) keys.length = 0;
+    for (const [key, { dueMs, notification }] of this.#pending) {
+      if (dueMs > nowMs) continue;
+      const { account } = notification.subscription;
+      const keys = this.#due.get(account) ?? [];
+      keys.push(key);
+      this.#due.set(account, keys);
+    }
     this.#work();
   }
 
@@ -67,12 +75,14 @@ export class PushQueue {
   }
 
   #work(): void {
-    for (const key of this.#due) {
+    for (const [account, keys] of this.#due) {
       if (this.#busy.size >= concurrency) return;
+      if (this.#busy.has(account)) continue;
+      const key = keys.shift() ?? '';
+      this.#due.delete(account);
+      if (keys.length > 0) this.#due.set(account, keys);
       const pending = this.#pending.get(key);
-      if (pending === undefined || this.#busy.has(pending.notification.subscription.account)) continue;
-      this.#due.delete(key);
-      void this.#attempt(key, pending);
+      if (pending !== undefined) void this.#attempt(key, pending);
     }
   }
 

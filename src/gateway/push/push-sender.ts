@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
-import { shortLine } from '../../base/shorten.ts';
-import { lineTextOf } from '../../protocol/requests.ts';
+import { shorten } from '../../base/shorten.ts';
+import type { ChatView } from '../../chat/vocabulary/view.ts';
 import { faultOf, isSuccess, type OutboundCaller } from '../http/outbound-caller.ts';
 import type { PushSecrets } from '../secrets/push-secrets.ts';
 import type { Notification } from './audience.ts';
@@ -14,6 +14,7 @@ export type PushOutcome =
 
 export interface PushSenderOptions {
   readonly secrets: PushSecrets;
+  readonly view: ChatView;
   readonly caller: OutboundCaller;
   readonly clock: Clock;
   /** A `mailto:` or `https:` URL of the operator. */
@@ -40,7 +41,7 @@ export class PushSender {
   }
 
   async send(notification: Notification, signal: AbortSignal): Promise<PushOutcome> {
-    const { secrets, caller } = this.#options;
+    const { secrets, view, caller } = this.#options;
     const { subscription, message } = notification;
     const target = secrets.targets.open(subscription.sealed);
     // Restored into a cluster with another key.
@@ -57,7 +58,7 @@ export class PushSender {
       // Replaces a notification of the conversation that still waits at the service.
       topic: secrets.idOf(`${subscription.id} ${message.conversation}`),
     };
-    const body = encrypt(target.p256dh, target.auth, payloadOf(notification), encoding).cipherText;
+    const body = encrypt(target.p256dh, target.auth, payloadOf(view, notification), encoding).cipherText;
     const answer = await caller.call({ url: target.endpoint, headers, body }, signal);
     if (isSuccess(answer)) return { kind: 'done' };
     const fault = `${origin}: ${faultOf(answer)}`;
@@ -85,10 +86,17 @@ export class PushSender {
   }
 }
 
-function payloadOf({ subscription, message }: Notification): string {
-  const { conversation, sequence, thread, from, to } = message;
-  const content = subscription.hasContent
-    ? { from, to, text: shortLine(lineTextOf(message), textChars) }
-    : {};
-  return JSON.stringify({ conversation, sequence, thread, ...content });
+function payloadOf(view: ChatView, { subscription, message }: Notification): string {
+  const { conversation, sequence, thread, from, via, to, text } = message;
+  if (!subscription.hasContent) return JSON.stringify({ conversation, sequence, thread });
+  const group = view.conversation(conversation);
+  const isUnnamed = group?.kind === 'group' && group.visibility === 'unnamed';
+  return JSON.stringify({
+    conversation,
+    sequence,
+    thread,
+    from: via ?? view.accountByName(from)?.displayName ?? from,
+    ...(isUnnamed ? {} : { to }),
+    text: shorten(text, textChars),
+  });
 }

@@ -197,6 +197,7 @@ t.test('sender: fits the longest message, and tells the answers of the service a
   const send = (status: number, own = secrets) =>
     new PushSender({
       secrets: own,
+      view: scene.world.machine,
       clock: scene.clock,
       contact: 'mailto:ops@chat.example',
       caller: {
