@@ -8,9 +8,9 @@ import type { Clock } from '../../base/clock.ts';
 import { CodedError, errorTable } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
-import { type Asked, encodeProposal, formatOf } from '../../chat/commands/proposal-codec.ts';
+import { encodeProposal, formatOf } from '../../chat/commands/proposal-codec.ts';
 import type { Command } from '../../chat/commands/registry.ts';
-import type { Actor, ChatEvent, Numbering, Result } from '../../chat/vocabulary/types.ts';
+import type { ChatEvent, Numbering, Result } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Watchers } from '../../delivery/watchers.ts';
 import type { Change } from '../../protocol/operations/operation.ts';
@@ -51,6 +51,7 @@ import { withPreparedNames } from './name-preparation.ts';
 import { type OutboundPorts, OutboundService } from './outbound-service.ts';
 import { PasswordlessLogin } from './passwordless-login.ts';
 import { isPublic, type Policy } from './policy.ts';
+import { proposalOf } from './proposal.ts';
 import { ReceiptAnswers } from './receipt-answers.ts';
 import { answeredAs, type ProposeOwn, readRejection, receipt, refused, rejection } from './replies.ts';
 import { scopeFault } from './scopes.ts';
@@ -170,7 +171,7 @@ export class Service {
   }
 
   /** Rejects with UNAVAILABLE without a majority. */
-  barrier(read: { readonly stale: boolean } = fresh): Promise<void> {
+  barrier(read: { readonly stale: boolean } = { stale: false }): Promise<void> {
     return this.#barrier.passFor(read);
   }
 
@@ -266,12 +267,8 @@ export class Service {
     command: Command,
     numbering: Numbering | null = null,
   ): Promise<Outcome<Result>> {
-    const actor = actorOf(context);
-    const asked = numbering === null ? askedBy(context, command) : command;
-    return this.#options.engine.propose(
-      encodeProposal({ numbering, actor, command: asked }),
-      formatOf(asked),
-    );
+    const proposal = proposalOf(context, command, numbering);
+    return this.#options.engine.propose(encodeProposal(proposal), formatOf(proposal.command));
   }
 
   #answer(context: ConnectionContext, outcome: Outcome<Result>): Reply {
@@ -395,23 +392,6 @@ function isAmendment(request: ChangeRequest): request is AmendmentRequest {
 }
 
 type OwnRead = Exclude<ReadRequest['op'], 'profile' | 'users' | 'search' | 'online' | 'groups' | 'preview'>;
-
-function actorOf({ identity, session }: ConnectionContext): Actor | null {
-  if (identity === null) return null;
-  const { account, credential, token, hook } = identity;
-  if (session !== null) return { account, session };
-  if (token !== undefined) return { account, session, token: token.id };
-  if (hook !== undefined) return { account, session, hook };
-  return credential === undefined ? { account, session } : { account, session, credential };
-}
-
-const fresh = { stale: false } as const;
-
-function askedBy({ identity, httpRequest }: ConnectionContext, command: Command): Command | Asked {
-  return httpRequest === null || identity === null
-    ? command
-    : { kind: 'asked', key: httpRequest.key, command };
-}
 
 function labelled(request: ReadRequest, reply: Reply): Reply {
   return reply.kind === 'receipt' && request.stale === true ? { ...reply, stale: true } : reply;
