@@ -7,6 +7,7 @@ import type { Admission } from './connections/address-limits.ts';
 import type { TrustedProxies } from './connections/trusted-proxies.ts';
 import type { Edge } from './edge.ts';
 import type { GatewayOptions } from './gateway-options.ts';
+import { publicOrigin } from './http/public-origin.ts';
 import { IrcServer } from './irc/server.ts';
 import { ChatPort, type ChatPortOptions } from './lines/chat-port.ts';
 import { Dialects, type Listener, sharedListener } from './lines/dialects/dialects.ts';
@@ -22,7 +23,7 @@ export interface LinePortsOptions extends GatewayOptions {
   readonly proxies: TrustedProxies;
   /** Null: plain text. */
   readonly tls: MaterialSource<Material> | null;
-  /** Of the pages that may open WebSockets; this node's own comes first. */
+  /** Of the pages that may open WebSockets. */
   readonly origins: () => readonly string[];
 }
 
@@ -74,7 +75,8 @@ export class LinePorts {
       policy,
       name: config.cluster,
       serverName: config.irc.name ?? `irc.${config.cluster}`,
-      origin: options.origins()[0] ?? '',
+      // Without a proxy, `origins` names other sites, such as that of an IRC client.
+      origin: publicOrigin(config.trustedProxies.length > 0 ? config : { ...config, origins: [] }, self.id),
       linesPerSecond: config.limits.ircLines ?? (config.profile === 'loopback-demo' ? 0 : ircLinesPerSecond),
     });
     this.#dialects = new Dialects(dependencies, {

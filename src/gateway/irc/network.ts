@@ -15,7 +15,7 @@ export interface Network {
   readonly name: string;
   /** The same on every node. */
   readonly serverName: string;
-  /** Of this node's HTTP port, for links to files. */
+  /** Of this node's HTTP port or its proxy, for links to files. */
   readonly origin: string;
   /** Of one connection; 0: unlimited. */
   readonly linesPerSecond: number;

@@ -19,8 +19,8 @@ export interface IrcServerOptions extends Omit<Network, 'directory' | 'devices' 
   readonly bus: Pick<PeerBus, 'onPeer'>;
 }
 
-/** How long a stopping node waits for the last PONGs. */
-const confirmMs = 500;
+/** How long a stopping node waits for the last PONGs, and then for their cursors. */
+const confirmMs = 1_000;
 
 /** The IRC connections of one node. Tells them what concerns people and the cluster; conversations reach them through their feeds. */
 export class IrcServer {

@@ -135,6 +135,7 @@ export class LineConnection {
 
   /** Lets the running line finish, then closes. */
   stop(): void {
+    if (this.#closing) return;
     this.#queue = [];
     this.#ended = true;
     this.#stopping = true;

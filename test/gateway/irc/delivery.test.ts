@@ -1,0 +1,229 @@
+/** Replay, device cursors, retries, and clients that do not keep up. */
+import t from 'tap';
+import { firstPingMs, queuedPauseMs, throttledPauseMs } from '../../../src/gateway/irc/delivery-probe.ts';
+import { replayMessages } from '../../../src/gateway/irc/history.ts';
+import { outageMs } from '../../../src/gateway/irc/outage-detector.ts';
+import { retryMs } from '../../../src/gateway/irc/requests.ts';
+import { repeatMs } from '../../../src/gateway/irc/user-notes.ts';
+import { until } from '../../harness/gateway.ts';
+import { NativeClient } from '../../harness/native-client.ts';
+import { type IrcClient, textsOf } from './support/irc-client.ts';
+import { type IrcCluster, startIrc } from './support/irc-cluster.ts';
+
+const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at + 1));
+const isPing = (line: string): boolean => line.startsWith('PING');
+
+/** Answers the next PING, and returns its log index. */
+async function pong(client: IrcClient): Promise<number> {
+  const index = Number((await client.until(/^PING/)).at(-1)?.slice('PING :'.length));
+  await client.ask(`PONG :${index}`);
+  return index;
+}
+
+async function replayOf(
+  irc: IrcCluster,
+  identity: string,
+  capabilities = 'server-time',
+): Promise<readonly string[]> {
+  return textsOf(await (await irc.connect(2)).logIn(identity, capabilities));
+}
+
+t.test('irc: another node replays to a device what it has not confirmed', async (t) => {
+  const irc = await startIrc(t);
+  const [ann, bob] = [await irc.member('ann@Desk'), await irc.member('bob')];
+  await bob.ask('PRIVMSG #team :confirmed');
+  await irc.clock.advance(firstPingMs);
+  await bob.ask('PRIVMSG #team :behind the PING');
+  const index = await pong(ann);
+  await ann.ask('PONG :999999', 'QUIT');
+  const { machine } = irc.node(2).engine;
+  await until(() => machine.profiles.deviceCursor(machine.accountByName('ann')?.id ?? 0, 'desk') === index);
+  await bob.ask('PRIVMSG ann :missed');
+  t.strictSame(await replayOf(irc, 'ann@new'), [], 'a new device gets nothing');
+  t.strictSame(await replayOf(irc, 'ann@desk', 'draft/chathistory'), [], 'nor does a client that fetches');
+  t.strictSame(await replayOf(irc, 'ann@desk'), ['behind the PING', 'missed']);
+  t.strictSame(await replayOf(irc, 'ann@desk', ''), ['[22:13] behind the PING', '[22:13] missed']);
+});
+
+t.test(
+  'irc: a replay has the newest messages of all conversations, and says that there were more',
+  async (t) => {
+    const irc = await startIrc(t);
+    await (await irc.member('ann')).ask('QUIT');
+    const texts = numbers(replayMessages + 100);
+    await (await irc.member('bob')).ask(
+      ...texts.map((text, at) => `PRIVMSG ${at % 3 === 0 ? 'ann' : '#team'} :${text}`),
+    );
+    const lines = await (await irc.connect(2)).logIn('ann', 'server-time');
+    t.strictSame(textsOf(lines), texts.slice(100));
+    t.match(lines.at(-replayMessages - 1), 'You missed more than 1000 messages');
+  },
+);
+
+t.test('irc: a replay shows edited messages once and deleted ones never', async (t) => {
+  const irc = await startIrc(t);
+  await (await irc.member('ann')).ask('QUIT');
+  const web = await NativeClient.join(irc.node().httpPort, 'web');
+  for (const text of ['tpyo', 'secret']) await web.change({ op: 'send', to: '#lobby', text });
+  await web.change({ op: 'edit', conversation: 'lobby', sequence: 1, text: 'typo' });
+  await web.change({ op: 'delete-message', conversation: 'lobby', sequence: 2 });
+  const ann = await irc.connect();
+  t.strictSame(textsOf(await ann.logIn('ann', 'server-time')), ['typo']);
+  await irc.clock.advance(20_000);
+  t.strictSame(
+    (await ann.ask()).filter((line) => !isPing(line)),
+    [],
+  );
+});
+
+t.test('irc: a client and the browser agree on what was read', async (t) => {
+  const { connect, member, node } = await startIrc(t);
+  const web = await NativeClient.join(node(2).httpPort, 'web');
+  const client = await connect();
+  await client.logIn('web', 'draft/read-marker server-time');
+  await (await member('bob')).ask('PRIVMSG #lobby :1', 'PRIVMSG #lobby :2');
+  const [first, second] = (await client.ask()).map(
+    (line) => `MARKREAD #lobby timestamp=${/=(\S+)/.exec(line)?.[1]}`,
+  );
+  await client.ask(first ?? '');
+  t.match(await web.next(({ what }) => what === 'read'), { conversation: 'lobby', sequence: 1 });
+  web.send({ op: 'read', conversation: 'lobby', sequence: 2 });
+  t.match(await client.until(/MARKREAD/), [second]);
+  t.equal((await (await connect(2)).logIn('web@phone', 'draft/read-marker'))[1], second, 'also at a login');
+});
+
+t.test('irc: a stopping node stores what its clients have', async (t) => {
+  const irc = await startIrc(t);
+  const [ann, bob] = [await irc.member('ann'), await irc.member('bob', '', 2)];
+  await bob.ask('PRIVMSG #team :before');
+  const stopped = irc.node().gateway.stop();
+  ann.lines.send((await ann.until(/^PING/)).at(-1)?.replace('PING', 'PONG') ?? '');
+  t.match(await ann.until(/^ERROR/), [/^ERROR :Closing Link: This node is stopping/]);
+  await stopped;
+  await bob.ask('PRIVMSG #team :after');
+  t.strictSame(await replayOf(irc, 'ann'), ['after']);
+});
+
+for (const { client, first, mode, answerMs, pauseMs } of [
+  {
+    client: 'irssi with flood protection',
+    first: ['JOIN :'],
+    mode: [],
+    answerMs: 0,
+    pauseMs: throttledPauseMs,
+  },
+  { client: 'irssi without it', first: ['JOIN :'], mode: ['MODE ann +i'], answerMs: 0, pauseMs: 0 },
+  { client: 'a client that queues its PONGs', first: [], mode: [], answerMs: 2_000, pauseMs: queuedPauseMs },
+]) {
+  t.test(`irc: PINGs leave ${client} time to send what is typed`, async (t) => {
+    const { connect, clock } = await startIrc(t);
+    const ann = await connect();
+    await ann.ask(...first);
+    await ann.logIn('ann');
+    await ann.ask(...mode, 'PRIVMSG ann :1');
+    await clock.advance(firstPingMs + answerMs);
+    await pong(ann);
+    await clock.advance(throttledPauseMs);
+    const ping = (await ann.ask('PRIVMSG ann :2')).find(isPing) ?? '';
+    await clock.advance(answerMs);
+    await ann.ask(ping.replace('PING', 'PONG'));
+    await clock.advance(1_000);
+    t.equal((await ann.ask('PRIVMSG ann :3')).some(isPing), pauseMs === 0);
+    await clock.advance(pauseMs);
+    t.equal((await ann.ask()).some(isPing), pauseMs > 0);
+  });
+}
+
+t.test('irc: a message with a lost result takes effect once, and its echo stands in log order', async (t) => {
+  const irc = await startIrc(t);
+  const ann = await irc.member('ann', 'echo-message labeled-response');
+  const phone = await irc.member('ann@phone', '', 2);
+  irc.node().engine.losesResults = true;
+  const answer = ann.ask('@label=1 PRIVMSG #team :same');
+  await phone.until(/:same$/);
+  await phone.ask('PRIVMSG #team :same');
+  irc.node().engine.losesResults = false;
+  t.strictSame(await answer, ['@label=1 :ann PRIVMSG #team :same', ':ann PRIVMSG #team :same']);
+  t.equal(irc.node().engine.machine.groupByName('team')?.lastSequence, 2);
+});
+
+t.test('irc: an unknown outcome stays unknown when the retries are refused', async (t) => {
+  const irc = await startIrc(t);
+  const [bob, ann] = [await irc.member('bob', '', 2), await irc.member('ann', 'standard-replies')];
+  irc.node().engine.losesResults = true;
+  const answer = ann.ask('PRIVMSG #team :maybe');
+  await bob.until(/:maybe$/);
+  irc.cluster.hasMajority = false;
+  await irc.clock.advance(retryMs);
+  t.match((await answer).at(-1), /^FAIL PRIVMSG UNKNOWN_OUTCOME /);
+});
+
+t.test('irc: a node announces a lost majority once, and an election never', async (t) => {
+  const { member, connect, clock, node } = await startIrc(t);
+  const ann = await member('ann', 'standard-replies');
+  const { engine } = node();
+  engine.setLeader(null);
+  await clock.advance(outageMs - 1);
+  engine.setLeader(2);
+  engine.setLeader(null);
+  t.strictSame(await ann.ask(), []);
+  await clock.advance(3 * outageMs);
+  t.match(await ann.ask('PRIVMSG #team :x'), [
+    /^NOTICE ann :This node cannot reach/,
+    /^FAIL PRIVMSG UNAVAILABLE /,
+  ]);
+  t.match(
+    await (await connect()).ask('PASS pw', 'NICK bob', 'USER b 0 * :b'),
+    [/^ERROR .*unavailable/],
+    'a login is not told that its password is wrong',
+  );
+  engine.setLeader(1);
+  t.match(await ann.ask(), [/^NOTICE ann :The cluster has a majority again/]);
+});
+
+t.test(
+  'irc: a reader that stalls delays nobody, and then gets all messages and its changed channels',
+  async (t) => {
+    const irc = await startIrc(t);
+    const [bob, ann] = [await irc.member('bob'), await irc.member('ann')];
+    const web = await NativeClient.join(irc.node(2).httpPort, 'web');
+    ann.lines.stall();
+    // More than the buffers of a loopback connection hold.
+    const texts = numbers(1_500);
+    for (const text of texts)
+      await web.change({ op: 'send', to: 'ann', text: `${'x'.repeat(8_000)}\n${text}` });
+    await web.change({ op: 'join-group', group: 'team' });
+    t.equal((await bob.ask('TOPIC #team :new', 'PRIVMSG #team :end')).at(-1), ':bob TOPIC #team :new');
+    await irc.clock.advance(30_000);
+    ann.lines.resume();
+    const lines = [...(await ann.until(/:end$/)), ...(await ann.ask())];
+    t.strictSame(
+      textsOf(lines).filter((text) => !text.startsWith('x')),
+      [...texts, 'end'],
+    );
+    t.match(
+      lines.filter((line) => !/PRIVMSG|PING/.test(line)),
+      ['TOPIC #team :new', '353 ann = #team :ann @bob web', '366 '],
+    );
+  },
+);
+
+t.test('irc: a lost away text is repeated, and that of an unreachable node expires', async (t) => {
+  const { member, node, clock } = await startIrc(t);
+  const [bob, ann] = [await member('bob', '', 2), await member('ann', 'away-notify')];
+  const { bus } = node(2).engine;
+  const withoutNotes = (_to: number, payload: Uint8Array): boolean =>
+    !Buffer.from(payload).includes('"note"');
+  bus.filter = withoutNotes;
+  await bob.ask('AWAY :lunch');
+  t.strictSame(await ann.ask(), []);
+  bus.filter = () => true;
+  await clock.advance(repeatMs);
+  t.strictSame(await ann.ask(), [':bob AWAY :lunch']);
+  bus.filter = withoutNotes;
+  await clock.advance(3 * repeatMs);
+  t.strictSame(
+    (await ann.ask()).filter((line) => !isPing(line)),
+    [':bob AWAY'],
+  );
+});
