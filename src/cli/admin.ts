@@ -9,6 +9,7 @@ import { installFlags } from './commands/install.ts';
 import { keyFlags } from './commands/keys.ts';
 import { commandList, commands } from './commands/table.ts';
 import { configFlag, type Program, runProgram } from './program/arguments.ts';
+import { importFlags } from './transfer/import-flags.ts';
 
 const program: Program = {
   command: programCommand('admin'),
@@ -23,19 +24,14 @@ const program: Program = {
       name: 'json-database',
       help: 'export, import: use the messenger’s JSON database of users and messages',
     },
-    { name: 'without-files', help: 'export: omit the content of files' },
-    { name: 'mysql-dump', help: 'import: the file was written by mysqldump' },
-    {
-      name: 'encoding',
-      value: 'NAME',
-      help: 'import: character encoding of the file, if it is not detected (windows-1252, …)',
-    },
+    { name: 'without-files', help: 'export, import: omit the content of files' },
+    ...importFlags,
     { name: 'uses', value: 'N', help: 'invite: number of registrations (default 1)' },
     { name: 'admin', help: 'invite: whoever registers with it becomes an administrator' },
     {
       name: 'expires',
       value: 'TIME',
-      help: 'invite, users reset: lifetime, e.g. 90m, 12h, 7d (default 7d and 1d)',
+      help: 'invite, users reset, import: lifetime, e.g. 90m, 12h, 7d (default 7d, 1d and 30d)',
     },
     { name: 'port', value: 'N', help: 'group-listener: the port' },
     { name: 'remove', help: 'group-listener: close the port' },

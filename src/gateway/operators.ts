@@ -8,6 +8,7 @@ import type { Service } from './requests/service.ts';
 import type { Hasher } from './secrets/hasher.ts';
 import { Exporter } from './transfer/exporter.ts';
 import { Importer } from './transfer/importer.ts';
+import { Inventory } from './transfer/inventory.ts';
 
 interface GatewayParts {
   readonly service: Service;
@@ -25,13 +26,18 @@ export function createOperatorServices(
   if (key === undefined) return null;
   const barrier = (): Promise<void> => service.barrier();
   const isDemonstration = config.profile === 'loopback-demo';
+  const inventory = new Inventory(view, store, {
+    names: config.names,
+    keepDays: config.messages.keepDays ?? null,
+  });
   return {
     authenticator: new OperatorAuthenticator({ key, node, clock }),
     auditLog,
     members: { engine, loopbackOnly: isDemonstration },
     accounts: service.administration,
     transfer: {
-      importer: new Importer({ hasher, proposeOwn: service.proposeOwn, files }),
+      importer: new Importer({ hasher, proposeOwn: service.proposeOwn, files, inventory }),
+      inventory,
       newExporter: (withFiles) => new Exporter(view, store, withFiles ? files.reader : null),
       barrier,
       logger,

@@ -1,6 +1,6 @@
-/** Encodes records of an import as JSON: they are rare and have many shapes. */
+/** Encodes records of an import as JSON: they have many shapes. */
 
-import type { ImportedMembership, ImportRecord } from '../vocabulary/import-types.ts';
+import type { ImportedDelivery, ImportedMembership, ImportRecord } from '../vocabulary/import-types.ts';
 import type { MessageBody } from '../vocabulary/types.ts';
 import { MalformedBytes } from './bytes.ts';
 import type { Field } from './fields.ts';
@@ -45,15 +45,18 @@ function recordOf(value: unknown): ImportRecord {
       return { kind, uuid: fields.text('uuid') };
     case 'group': {
       const address = fields.inner('address');
-      const alias = fields.textOrAbsent('alias');
       return {
         kind,
         name: fields.text('name'),
-        ...(alias === undefined ? {} : { alias }),
+        ...(fields.has('alias') ? { alias: fields.text('alias') } : {}),
         owner: fields.integerOrNull('owner'),
         passwordHash: fields.textOrNull('passwordHash'),
         createdMs: fields.integer('createdMs'),
         address: address === null ? null : { host: address.text('host'), port: address.integer('port') },
+        ...(fields.has('visibility')
+          ? { visibility: fields.oneOf('visibility', ['public', 'private', 'unnamed']) }
+          : {}),
+        ...(fields.has('origin') ? { origin: fields.text('origin') } : {}),
       };
     }
     case 'direct': {
@@ -69,17 +72,7 @@ function recordOf(value: unknown): ImportRecord {
         place: membershipOf(fields.required('place')),
       };
     case 'message':
-      return {
-        kind,
-        conversation: fields.text('conversation'),
-        sequence: fields.integer('sequence'),
-        from: fields.integer('from'),
-        to: fields.integerOrNull('to'),
-        number: fields.integer('number'),
-        replyTo: fields.integerOrNull('replyTo'),
-        body: bodyOf(fields.required('body')),
-        sentMs: fields.integer('sentMs'),
-      };
+      return { kind, ...envelopeOf(fields), number: fields.integer('number'), ...contentOf(fields) };
     case 'file':
       return { kind, manifest: fields.text('manifest'), bytes: fields.integer('bytes') };
     case 'kept':
@@ -96,10 +89,7 @@ function recordOf(value: unknown): ImportRecord {
         sequence: fields.integer('sequence'),
         deleted: fields.flag('deleted'),
         editedMs: fields.integer('editedMs'),
-        reactions: fields.list('reactions').map((reaction) => ({
-          reaction: reaction.text('reaction'),
-          accounts: reaction.integers('accounts'),
-        })),
+        reactions: reactionsOf(fields),
       };
     case 'receipt':
       return {
@@ -111,9 +101,115 @@ function recordOf(value: unknown): ImportRecord {
         sequence: fields.integer('sequence'),
         due: fields.flag('due'),
       };
+    case 'profile':
+      return {
+        kind,
+        account: fields.integer('account'),
+        statusText: fields.text('statusText'),
+        statusEmoji: fields.text('statusEmoji'),
+        quietUntilMs: fields.integer('quietUntilMs'),
+        picture: fields.text('picture'),
+      };
+    case 'details':
+      return {
+        kind,
+        conversation: fields.text('conversation'),
+        topic: fields.text('topic'),
+        topicBy: fields.integerOrNull('topicBy') ?? 0,
+        topicMs: fields.integer('topicMs'),
+        description: fields.text('description'),
+        moderators: fields.integers('moderators'),
+      };
+    case 'pin':
+      return {
+        kind,
+        ...positionOf(fields),
+        by: fields.integerOrNull('by') ?? 0,
+        pinnedMs: fields.integer('pinnedMs'),
+      };
+    case 'thread':
+      return {
+        kind,
+        ...positionOf(fields),
+        followers: fields
+          .list('followers')
+          .map((each) => ({ account: each.integer('account'), read: each.integer('read') })),
+      };
+    case 'preferences':
+      return {
+        kind,
+        conversation: fields.text('conversation'),
+        account: fields.integer('account'),
+        notify: fields.oneOf('notify', ['default', 'all', 'mentions', 'none']),
+        favourite: fields.flag('favourite'),
+        section: fields.text('section'),
+        hiddenAt: fields.integer('hiddenAt'),
+        unreadFrom: fields.integer('unreadFrom'),
+      };
+    case 'origin':
+      return {
+        kind,
+        origin: fields.text('origin'),
+        account: fields.integerOrNull('account') ?? 0,
+        conversation: fields.textOrNull('conversation') ?? '',
+        members: fields.integers('members'),
+      };
+    case 'post':
+      return {
+        kind,
+        ticket: fields.integer('ticket'),
+        after: fields.integer('after'),
+        ...envelopeOf(fields),
+        ...contentOf(fields),
+        ...(fields.has('delivery') ? { delivery: deliveryOf(fields.required('delivery')) } : {}),
+      };
+    case 'revision':
+      return {
+        kind,
+        ...positionOf(fields),
+        by: fields.integer('by'),
+        text: fields.textOrNull('text'),
+        editedMs: fields.integer('editedMs'),
+        reactions: reactionsOf(fields),
+      };
+    case 'seen':
+      return {
+        kind,
+        conversation: fields.text('conversation'),
+        first: fields.integer('first'),
+        last: fields.integer('last'),
+      };
     default:
       throw new MalformedBytes(`unknown record ${kind}`);
   }
+}
+
+function positionOf(fields: Fields) {
+  return { conversation: fields.text('conversation'), sequence: fields.integer('sequence') };
+}
+
+function envelopeOf(fields: Fields) {
+  const { conversation, sequence } = positionOf(fields);
+  return { conversation, sequence, from: fields.integer('from'), to: fields.integerOrNull('to') };
+}
+
+function contentOf(fields: Fields) {
+  return {
+    replyTo: fields.integerOrNull('replyTo'),
+    body: bodyOf(fields.required('body')),
+    sentMs: fields.integer('sentMs'),
+    ...(fields.has('inThread') && fields.flag('inThread') ? { inThread: true as const } : {}),
+  };
+}
+
+function deliveryOf(fields: Fields): ImportedDelivery {
+  return { number: fields.integer('number'), state: fields.oneOf('state', ['pending', 'due', 'confirmed']) };
+}
+
+function reactionsOf(fields: Fields) {
+  return fields
+    .list('reactions')
+    .map((each) => ({ reaction: each.text('reaction'), accounts: each.integers('accounts') }));
 }
 
 function membershipOf(fields: Fields): ImportedMembership {
@@ -129,8 +225,11 @@ function membershipOf(fields: Fields): ImportedMembership {
 function bodyOf(fields: Fields): MessageBody {
   const kind = fields.oneOf('kind', ['text', 'file']);
   if (kind === 'text') {
-    const via = fields.textOrAbsent('via');
-    return { kind, text: fields.text('text'), ...(via === undefined ? {} : { via }) };
+    const text = fields.text('text');
+    if (fields.has('via')) return { kind, text, via: fields.text('via') };
+    return fields.has('manner')
+      ? { kind, text, manner: fields.oneOf('manner', ['notice', 'action']) }
+      : { kind, text };
   }
   const file = fields.required('file');
   const about = { name: file.text('name'), type: file.text('type') };
@@ -151,6 +250,10 @@ class Fields {
     return Object.hasOwn(this.#value, key) ? this.#value[key] : undefined;
   }
 
+  has(key: string): boolean {
+    return this.#field(key) !== undefined;
+  }
+
   text(key: string): string {
     const value = this.#field(key);
     if (typeof value !== 'string') throw new MalformedBytes(`${key} is no text`);
@@ -159,10 +262,6 @@ class Fields {
 
   textOrNull(key: string): string | null {
     return this.#field(key) === null ? null : this.text(key);
-  }
-
-  textOrAbsent(key: string): string | undefined {
-    return this.#field(key) === undefined ? undefined : this.text(key);
   }
 
   oneOf<Choice extends string>(key: string, choices: readonly Choice[]): Choice {

@@ -1,6 +1,7 @@
 /** What imports from other systems remember. Messages need no rows: an import finds them in the history. */
 import { integer, list, text } from '../codecs/fields.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
+import { rowPrefix } from '../rows/row-codec.ts';
 import { type RowType, rowType, Table } from '../rows/table.ts';
 import type { ImportsView, Origin } from '../vocabulary/import-types.ts';
 
@@ -12,14 +13,14 @@ interface LastTicket {
 }
 
 export const originRow: RowType<string, Origin> = rowType({
-  prefix: 'O/',
+  prefix: rowPrefix.origin,
   idOf: ({ origin }: Pick<Origin, 'origin'>) => origin,
   parseId: (origin) => ({ origin }),
   fields: { account: integer, conversation: text, members: list(integer) },
 });
 
 export const importTicketRow: RowType<string, LastTicket> = rowType({
-  prefix: 'K/',
+  prefix: rowPrefix.importTicket,
   idOf: () => onlyRow,
   parseId: () => ({}),
   fields: { ticket: integer },

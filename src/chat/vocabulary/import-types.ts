@@ -5,9 +5,11 @@
 
 import type { Reaction } from './amendment-types.ts';
 import type { ManifestAddress } from './file-types.ts';
-import type { GroupAddress } from './group-types.ts';
+import type { ConversationDetails, GroupAddress, Visibility } from './group-types.ts';
 import type { AccountId, ConversationId } from './ids.ts';
 import type { MessageBody } from './message-types.ts';
+import type { Preferences, ProfileData } from './profile-types.ts';
+import type { Thread } from './thread-types.ts';
 
 export interface ImportedMembership {
   readonly account: AccountId;
@@ -16,6 +18,29 @@ export interface ImportedMembership {
   readonly read: number;
   /** Messages delivered out of order, ascending; all above `delivered`. */
   readonly singles: readonly number[];
+}
+
+/** For systems that number a sender's messages and confirm their delivery. `due`: delivered, and the sender has not seen the receipt. */
+export interface ImportedDelivery {
+  readonly number: number;
+  readonly state: 'pending' | 'due' | 'confirmed';
+}
+
+export type RecordOf<Kind extends ImportRecord['kind']> = Extract<ImportRecord, { kind: Kind }>;
+
+interface MessagePosition {
+  readonly conversation: ConversationId;
+  readonly sequence: number;
+}
+
+interface MessageFields extends MessagePosition {
+  readonly from: AccountId;
+  readonly to: AccountId | null;
+  readonly replyTo: number | null;
+  /** A reply in the thread of `replyTo`. */
+  readonly inThread?: true;
+  readonly body: MessageBody;
+  readonly sentMs: number;
 }
 
 export type ImportRecord =
@@ -42,6 +67,10 @@ export type ImportRecord =
       readonly passwordHash: string | null;
       readonly createdMs: number;
       readonly address: GroupAddress | null;
+      /** Absent: public. */
+      readonly visibility?: Visibility;
+      /** Linked in the same entry that creates the group. */
+      readonly origin?: string;
     }
   /** `ends` may include deleted accounts, `places` does not. */
   | {
@@ -54,17 +83,7 @@ export type ImportRecord =
   /** A member of a group or the lobby. Records come in the order of joining. */
   | { readonly kind: 'member'; readonly conversation: ConversationId; readonly place: ImportedMembership }
   /** The conversation's next message. */
-  | {
-      readonly kind: 'message';
-      readonly conversation: ConversationId;
-      readonly sequence: number;
-      readonly from: AccountId;
-      readonly to: AccountId | null;
-      readonly number: number;
-      readonly replyTo: number | null;
-      readonly body: MessageBody;
-      readonly sentMs: number;
-    }
+  | ({ readonly kind: 'message'; readonly number: number } & MessageFields)
   /** Retention period (null: as configured; 0: forever), and the first sequence that is left. */
   | {
       readonly kind: 'kept';
@@ -90,6 +109,44 @@ export type ImportRecord =
       readonly conversation: ConversationId;
       readonly sequence: number;
       readonly due: boolean;
+    }
+  /** `picture`: in base64, or empty. */
+  | ({ readonly kind: 'profile'; readonly picture: string } & Omit<ProfileData, 'picture'>)
+  /** After the group's members. */
+  | ({ readonly kind: 'details' } & Omit<ConversationDetails, 'pins' | 'links'>)
+  | ({ readonly kind: 'pin'; readonly by: AccountId; readonly pinnedMs: number } & MessagePosition)
+  /** After the replies. `sequence`: of the root. */
+  | ({ readonly kind: 'thread' } & MessagePosition & Pick<Thread, 'followers'>)
+  | ({
+      readonly kind: 'preferences';
+      readonly conversation: ConversationId;
+      readonly account: AccountId;
+    } & Preferences)
+  | ({ readonly kind: 'origin' } & Origin)
+  /**
+   * A message of another system, for a conversation that may be in use. Applied only if `sequence` is the next one and, unless `after` is 0,
+   * the post with the ticket `after` was applied last: so a batch stops at its first conflict, and no reply gets the wrong parent.
+   */
+  | ({
+      readonly kind: 'post';
+      readonly ticket: number;
+      readonly after: number;
+      readonly delivery?: ImportedDelivery;
+    } & MessageFields)
+  /** Edits and reactions of a posted message. `text`: null if the message has its current text. */
+  | ({
+      readonly kind: 'revision';
+      readonly by: AccountId;
+      readonly text: string | null;
+      readonly editedMs: number;
+      readonly reactions: readonly Reaction[];
+    } & MessagePosition)
+  /** Posted messages are not news to the members who had seen everything before them. */
+  | {
+      readonly kind: 'seen';
+      readonly conversation: ConversationId;
+      readonly first: number;
+      readonly last: number;
     };
 
 /** Ids that the record has in this cluster. */

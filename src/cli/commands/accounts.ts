@@ -1,9 +1,6 @@
-import { createHash, randomBytes } from 'node:crypto';
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import { isPlainText } from '../../base/transport-config.ts';
-import { findNodes } from '../cluster/nodes.ts';
-import { textOf } from '../cluster/operator-client.ts';
+import { durationOf, lifetimeOf, newCode, pageLinks } from '../cluster/codes.ts';
 import { operatorClient, printFailure } from '../cluster/operator-command.ts';
 import { type Arguments, refuseOperands } from '../program/arguments.ts';
 import { formatAccounts, readAccounts } from './accounts-table.ts';
@@ -12,11 +9,6 @@ import { formatAccounts, readAccounts } from './accounts-table.ts';
 const maxPages = 10_000;
 const dayMs = 24 * 3_600_000;
 const defaultLifetimeMs = 7 * dayMs;
-/** 120 random bits. */
-const codeBytes = 15;
-
-const units: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 24 * 3_600_000 };
-const unitNames = { day: 24 * 3_600_000, hour: 3_600_000, minute: 60_000 };
 
 export async function users(args: Arguments, operands: readonly string[]): Promise<number> {
   if (operands.length > 0) return changeUser(args, operands);
@@ -109,7 +101,7 @@ async function allowReset(
     body: { user, codeHash, lifetimeMs },
   });
   if (answer.kind !== 'done') return printFailure(answer, args, 'create another one');
-  const link = pageLink(args, 'reset', code);
+  const link = pageLinks(args, 'reset')(code);
   if (args.has('json')) console.log(JSON.stringify({ status: 'done', user, code, link, lifetimeMs }));
   else {
     console.log(
@@ -148,7 +140,7 @@ export async function invite(args: Arguments, operands: readonly string[]): Prom
     body: { codeHash, uses, lifetimeMs, ...(args.has('admin') ? { administrator: true } : {}) },
   });
   if (answer.kind !== 'done') return printFailure(answer, args, 'create another one');
-  const link = pageLink(args, 'invite', code);
+  const link = pageLinks(args, 'invite')(code);
   if (args.has('json')) console.log(JSON.stringify({ status: 'done', code, link, uses, lifetimeMs }));
   else
     console.log(
@@ -174,37 +166,4 @@ function inviteText({ code, link, uses, lifetimeMs, role }: Invitation): string 
     '',
     `Valid for ${people}, for ${durationOf(lifetimeMs)}. Open the address in a browser, or type the first line into a terminal client before you register. Neither is shown again.`,
   ].join('\n');
-}
-
-function newCode(): { readonly code: string; readonly codeHash: string } {
-  const code = randomBytes(codeBytes).toString('base64url');
-  return { code, codeHash: createHash('sha256').update(code).digest('hex') };
-}
-
-/** The code is in the fragment, which browsers do not send: it enters no log. */
-function pageLink(args: Arguments, kind: 'invite' | 'reset', code: string): string {
-  const { addresses, config } = findNodes(args);
-  const [first] = addresses;
-  const scheme = config !== null && isPlainText(config, 'http') ? 'http' : 'https';
-  const origin = config?.origins[0] ?? (first === undefined ? '' : `${scheme}://${textOf(first)}`);
-  return `${origin}/#${kind}=${code}`;
-}
-
-/** In the largest unit that gives a whole number. */
-function durationOf(lifetimeMs: number): string {
-  const [name, ms] = Object.entries(unitNames).find(([, each]) => lifetimeMs % each === 0) ?? ['ms', 1];
-  const amount = lifetimeMs / ms;
-  return `${amount} ${name}${amount === 1 ? '' : 's'}`;
-}
-
-/** `90m`, `12h`, `7d`. */
-function lifetimeOf(text: string | undefined, mostMs: number): number | undefined {
-  if (text === undefined) return undefined;
-  const [, amount = '', unit = ''] = /^(\d{1,6})([mhd])$/.exec(text) ?? [];
-  const lifetimeMs = Number(amount) * (units[unit] ?? 0);
-  if (lifetimeMs > 0 && lifetimeMs <= mostMs) return lifetimeMs;
-  throw new CodedError(
-    'USAGE',
-    `--expires must be a time such as 90m, 12h or 7d, at most ${durationOf(mostMs)}, not "${text}"`,
-  );
 }

@@ -7,7 +7,7 @@ import { assess, exitCodes, formatReport } from '../cluster/status-table.ts';
 import { doctor } from '../doctor/doctor.ts';
 import { type Arguments, refuseOperands } from '../program/arguments.ts';
 import { findConfig } from '../program/places.ts';
-import { exportChat, importChat } from '../transfer/chat-transfer.ts';
+import { exportChat } from '../transfer/export-command.ts';
 import { invite, unlock, users } from './accounts.ts';
 import { backup, restore } from './backup.ts';
 import { groupListener } from './group-listener.ts';
@@ -61,9 +61,9 @@ export const commands: Readonly<Record<string, Command>> = {
     run: exportChat,
   },
   import: {
-    usage: 'import FILE',
-    help: 'import an export, or a file of an older system (--json-database, --mysql-dump)',
-    run: importChat,
+    usage: 'import FILE… [--dry-run]',
+    help: 'import from Conclave, Slack, Mattermost, Discord, IRC logs and others',
+    run: async (args, operands) => (await import('../transfer/import-command.ts')).importChat(args, operands),
   },
   backup: {
     usage: 'backup FILE | backup verify FILE',

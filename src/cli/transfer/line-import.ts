@@ -1,135 +1,57 @@
-/**
- * Imports lines of an export in batches and maps their names to the ids of the cluster. A batch with an unknown outcome is sent again:
- * records are idempotent.
- */
+/** Imports the lines of Conclave's own export, and maps their names to the ids of the cluster. */
+import { directConversationId } from '../../chat/conversations/conversations.ts';
+import type { WireRecord } from '../../gateway/transfer/file-importer.ts';
 import { decodeManifest } from '../../protocol/manifest.ts';
+import { type Outcome, RecordQueue } from './record-queue.ts';
+import type { Report } from './report.ts';
+import type { Target } from './target.ts';
 
 export type Line = Readonly<Record<string, unknown>>;
-export type WireRecord = Readonly<Record<string, unknown>>;
-
-export type ImportAnswer =
-  | { readonly kind: 'done'; readonly account: number | null; readonly conversation: string | null }
-  | { readonly kind: 'refused'; readonly code: string; readonly text: string }
-  | { readonly kind: 'unknown' };
-
-export interface ImportReport {
-  /** Accepted records by kind. */
-  readonly accepted: Readonly<Record<string, number>>;
-  /** The first problems. */
-  readonly problems: readonly string[];
-  readonly refused: number;
-}
-
-/** Answers in the order of the records. Rejects when the cluster cannot be reached. */
-export type SendRecords = (records: readonly WireRecord[]) => Promise<readonly ImportAnswer[]>;
-
-interface Pending {
-  readonly line: Line;
-  readonly record: WireRecord;
-  readonly bytes: number;
-  /** Names that the answer resolves. */
-  readonly account?: string;
-  readonly conversation?: string;
-}
-
-const batchRecords = 200;
-const batchBytes = 256 * 1024;
-/** The node hashes each password. */
-const batchPasswords = 40;
-const attempts = 5;
-const maxReportedProblems = 20;
 
 export class LineImport {
-  readonly #send: SendRecords;
-  readonly #pause: (attempt: number) => Promise<void>;
+  readonly #queue: RecordQueue;
+  readonly #report: Report;
   readonly #accounts = new Map<string, number>();
-  readonly #conversations = new Map<string, string>([['#lobby', 'lobby']]);
-  readonly #accepted = new Map<string, number>();
-  readonly #problems: string[] = [];
+  readonly #groups = new Map<string, string>([['#lobby', 'lobby']]);
   /** Missing chunks by file. */
   readonly #missing = new Map<string, number>();
-  #refused = 0;
-  #batch: Pending[] = [];
+  #lastMessage: Line = {};
 
-  /** `pause`: called before a retry. */
-  constructor(send: SendRecords, pause: (attempt: number) => Promise<void> = () => Promise.resolve()) {
-    this.#send = send;
-    this.#pause = pause;
+  constructor(target: Pick<Target, 'send' | 'pause'>, report: Report) {
+    this.#queue = new RecordQueue(target);
+    this.#report = report;
   }
 
-  async add(line: Line): Promise<void> {
+  async add(line: Line, where: string): Promise<void> {
+    if (line.kind === 'conclave-export' || line.kind === 'end') return;
     if (line.kind === 'unreadable') {
-      this.note(`file ${String(line.manifest)}: a part of it could not be read when it was exported`);
+      this.#report.refuse(
+        where,
+        `file ${String(line.manifest)}: a part of it could not be read when it was exported`,
+      );
       return;
     }
+    if (line.kind === 'message') this.#lastMessage = line;
+    if (line.kind === 'account' && line.password === '')
+      this.#report.note('accounts without a password, to which nobody can log in', where);
     const manifest = manifestOf(line);
     // Earlier records decide whether the content is complete.
     if (manifest !== null && !this.#isWhole(manifest)) await this.flush();
-    let pending = this.#prepare(line);
-    if (pending === null) {
+    let record = this.#recordOf(line);
+    if (record === null) {
       // Earlier records may resolve its names.
       await this.flush();
-      pending = this.#prepare(line);
+      record = this.#recordOf(line);
     }
-    if (pending === null) {
-      this.#refuse(line, 'it speaks of something that is not there');
-      return;
-    }
-    if (this.#isFull(pending)) await this.flush();
-    this.#batch.push(pending);
+    if (record === null) this.#refuse(line, where, 'it speaks of something that is not there');
+    else await this.#queue.add(record, (outcome) => this.#settle(line, where, outcome));
   }
 
-  async flush(): Promise<void> {
-    const batch = this.#batch;
-    this.#batch = [];
-    for (let attempt = 1; batch.length > 0; attempt++) {
-      const answers = await this.#send(batch.map(({ record }) => record));
-      if (attempt < attempts && answers.some(isUnsettled)) {
-        await this.#pause(attempt);
-        continue;
-      }
-      for (const [at, pending] of batch.entries()) this.#settle(pending, answers[at] ?? { kind: 'unknown' });
-      return;
-    }
-  }
-
-  report(): ImportReport {
-    const accepted = Object.fromEntries(this.#accepted);
-    return { accepted, problems: this.#problems, refused: this.#refused };
-  }
-
-  /** Counts a problem without a record. */
-  note(problem: string): void {
-    this.#refused += 1;
-    if (this.#problems.length < maxReportedProblems) this.#problems.push(problem);
-  }
-
-  #isFull({ record, bytes }: Pending): boolean {
-    const total = this.#batch.reduce((sum, pending) => sum + pending.bytes, bytes);
-    const passwords = this.#batch.filter((pending) => 'password' in pending.record).length;
-    const tooMany = this.#batch.length >= batchRecords || total > batchBytes;
-    return tooMany || ('password' in record && passwords >= batchPasswords);
+  flush(): Promise<void> {
+    return this.#queue.flush();
   }
 
   /** Null: a name is not resolved yet. */
-  #prepare(line: Line): Pending | null {
-    const record = this.#recordOf(line);
-    if (record === null) return null;
-    const bytes = JSON.stringify(record).length;
-    const pending = { line, record, bytes };
-    switch (line.kind) {
-      case 'account':
-      case 'deleted-account':
-        return { ...pending, account: String(line.account) };
-      case 'group':
-        return { ...pending, conversation: `#${String(line.name)}` };
-      case 'direct':
-        return { ...pending, conversation: nameOf(line.ends) };
-      default:
-        return pending;
-    }
-  }
-
   #recordOf(line: Line): WireRecord | null {
     switch (line.kind) {
       case 'account': {
@@ -139,6 +61,8 @@ export class LineImport {
       case 'deleted-account':
         return { kind: line.kind, uuid: line.uuid };
       case 'group':
+      case 'private-group':
+      case 'unnamed-group':
         return this.#replaced(line, { owner: this.#account(line.owner) });
       case 'direct':
         return this.#replaced(line, { ends: this.#each(line.ends), places: this.#places(line.places) });
@@ -153,22 +77,47 @@ export class LineImport {
       case 'chunk':
         return line;
       case 'kept':
-        return this.#replaced(line, { conversation: this.#conversation(line.conversation) });
-      case 'amended':
-        return this.#replaced(line, {
-          conversation: this.#conversation(line.conversation),
+        return this.#inConversation(line, {});
+      case 'amended': {
+        // With the time of its message, the node sees whether the sequence means the same message here.
+        const { conversation, sequence, sentMs = null } = this.#lastMessage;
+        const follows = sequence === line.sequence && nameOf(conversation) === nameOf(line.conversation);
+        return this.#inConversation(line, {
           reactions: this.#reactions(line.reactions),
+          sentMs: follows ? sentMs : null,
+        });
+      }
+      case 'profile':
+        return this.#place(line) ?? null;
+      case 'details':
+        return this.#inConversation(line, {
+          topicBy: this.#account(line.topicBy),
+          moderators: this.#each(line.moderators),
+        });
+      case 'pin':
+        return this.#inConversation(line, { by: this.#account(line.by) });
+      case 'thread':
+        return this.#inConversation(line, { followers: this.#places(line.followers) });
+      case 'preferences':
+        return this.#inConversation(line, { account: this.#account(line.account) });
+      case 'origin':
+        return this.#inConversation(line, {
+          account: this.#account(line.account),
+          members: this.#each(line.members),
         });
       case 'message':
       case 'receipt':
-        return this.#replaced(this.#body(line), {
-          conversation: this.#conversation(line.conversation),
+        return this.#inConversation(this.#body(line), {
           from: this.#account(line.from),
           to: this.#account(line.to),
         });
       default:
         return null;
     }
+  }
+
+  #inConversation(line: Line, fields: Line): WireRecord | null {
+    return this.#replaced(line, { conversation: this.#conversation(line.conversation), ...fields });
   }
 
   #replaced(line: Line, fields: Readonly<Record<string, unknown>>): WireRecord | null {
@@ -190,8 +139,11 @@ export class LineImport {
     return name === null ? null : this.#accounts.get(String(name));
   }
 
-  #conversation(name: unknown): string | undefined {
-    return this.#conversations.get(nameOf(name));
+  /** The id of a direct conversation follows from its ends, so its messages need not wait for an answer. */
+  #conversation(name: unknown): string | null | undefined {
+    if (!Array.isArray(name)) return name === null ? null : this.#groups.get(String(name));
+    const [a, b] = this.#each(name) ?? [];
+    return a === undefined || b === undefined ? undefined : directConversationId(a, b);
   }
 
   #each(names: unknown): readonly number[] | undefined {
@@ -220,19 +172,19 @@ export class LineImport {
     return found.every((place) => place !== undefined) ? found : undefined;
   }
 
-  #settle({ line, account, conversation }: Pending, answer: ImportAnswer): void {
-    if (answer.kind !== 'done') {
-      this.#refuse(line, answer.kind === 'refused' ? answer.text : 'nobody said what became of it');
+  #settle(line: Line, where: string, outcome: Outcome): void {
+    if (outcome.kind === 'refused') {
+      this.#refuse(line, where, outcome.text);
       return;
     }
     const kind = String(line.kind);
-    this.#accepted.set(kind, (this.#accepted.get(kind) ?? 0) + 1);
+    this.#report.accept(kind);
     if (line.kind === 'file') this.#missing.set(String(line.manifest), chunksOf(line));
     if (line.kind === 'chunk') this.#came(String(line.manifest));
-    if (account !== undefined && answer.account !== null) this.#accounts.set(account, answer.account);
-    if (conversation !== undefined && answer.conversation !== null) {
-      this.#conversations.set(conversation, answer.conversation);
-    }
+    if (kind.endsWith('account') && outcome.account !== null)
+      this.#accounts.set(String(line.account), outcome.account);
+    if (kind.endsWith('group') && outcome.conversation !== null)
+      this.#groups.set(`#${String(line.name)}`, outcome.conversation);
   }
 
   #came(manifest: string): void {
@@ -240,16 +192,11 @@ export class LineImport {
     if (missing !== undefined) this.#missing.set(manifest, missing - 1);
   }
 
-  #refuse(line: Line, reason: string): void {
+  #refuse(line: Line, where: string, reason: string): void {
     const about = line.name ?? line.account ?? line.manifest ?? nameOf(line.conversation ?? line.ends ?? '');
     const sequence = typeof line.sequence === 'number' ? ` ${line.sequence}` : '';
-    this.note(`${String(line.kind)} ${String(about)}${sequence}: ${reason}`);
+    this.#report.refuse(where, `${String(line.kind)} ${String(about)}${sequence}: ${reason}`);
   }
-}
-
-/** The network may have reordered two batches. */
-function isUnsettled(answer: ImportAnswer): boolean {
-  return answer.kind === 'unknown' || (answer.kind === 'refused' && answer.code === 'STALE_SEQUENCE');
 }
 
 function nameOf(conversation: unknown): string {

@@ -17,11 +17,13 @@ import type {
   ConversationId,
   MembershipData,
   Message,
+  MessageBody,
 } from '../../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView, GroupView } from '../../chat/vocabulary/view.ts';
 import { deletedMessageText } from '../../protocol/requests.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import { uuidFromName } from '../secrets/identifiers.ts';
+import { type ConversationSettings, ExportedSettings } from './exported-settings.ts';
 import { type ExportLine, type FileSource, fileLines } from './file-exporter.ts';
 
 export const exportVersion = 1;
@@ -38,6 +40,7 @@ interface Captured {
   readonly memberships: readonly MembershipData[];
   /** By sequence. */
   readonly amended: ReadonlyMap<number, AmendedMessage>;
+  readonly settings: ConversationSettings;
 }
 
 type Receipts = ReturnType<ChatView['allReceiptsOf']>;
@@ -50,6 +53,7 @@ export class Exporter {
   readonly #written = new Set<string>();
   readonly #accounts: readonly Account[];
   readonly #uuids: ReadonlyMap<AccountId, string>;
+  readonly #settings: ExportedSettings;
   /** Names given to deleted accounts, in order of appearance. */
   readonly #deleted = new Map<AccountId, string>();
   readonly #formerUuids: ReadonlyMap<AccountId, string>;
@@ -65,6 +69,7 @@ export class Exporter {
     this.#files = files;
     this.#accounts = view.accounts().filter(({ kind }) => kind !== 'guest');
     this.#uuids = new Map(this.#accounts.map(({ id, uuid }) => [id, uuid]));
+    this.#settings = new ExportedSettings(view, this.#uuids);
     this.#formerUuids = new Map([...view.formerAccounts()].map(({ account, uuid }) => [account, uuid]));
     this.#seed = oldestOf([...this.#uuids, ...this.#formerUuids]);
   }
@@ -78,9 +83,9 @@ export class Exporter {
     const heads = this.#accounts.map((account) => this.#accountLine(account));
     const groups = view
       .groups()
-      .map((group) => ({ group: this.#groupLine(group), ...this.#capture(group, group.members()) }));
+      .map((group) => ({ group: this.#groupLine(group), ...this.#capture(group, [...group.members()]) }));
     const lobby = view.conversation(lobbyId);
-    const common = lobby === undefined ? [] : [this.#capture(lobby, this.#uuids.keys())];
+    const common = lobby === undefined ? [] : [this.#capture(lobby, [...this.#uuids.keys()])];
     const directs = this.#accounts.map(({ id }) => this.#captureDirects(id));
     const receipts = this.#accounts.flatMap(({ id }) => view.allReceiptsOf(id));
     return this.#write(heads, groups, common, directs, receipts);
@@ -95,6 +100,7 @@ export class Exporter {
   ): AsyncGenerator<ExportLine, void, void> {
     yield { kind: 'conclave-export', version: exportVersion };
     yield* heads;
+    yield* this.#settings.profileLines(this.#store);
     for (const { group, ...captured } of groups) {
       yield group;
       yield* this.#shared(captured, `${groupMark}${String(group.name)}`);
@@ -104,6 +110,7 @@ export class Exporter {
       for (const captured of this.#inOrder(own)) yield* this.#direct(captured);
     }
     for (const receipt of receipts) yield* this.#receipt(receipt);
+    yield* this.#settings.originLines;
     // Marks the export as complete.
     yield { kind: 'end' };
   }
@@ -132,7 +139,8 @@ export class Exporter {
     captured: Captured,
     conversation: string | readonly string[],
   ): AsyncGenerator<ExportLine, void, void> {
-    const { id, firstSequence, lastSequence, ageMs } = captured;
+    const { id, firstSequence, lastSequence, ageMs, settings } = captured;
+    const threadReplies = new Set(settings.threads.flatMap(({ replies }) => replies));
     if (ageMs !== null || firstSequence > 1)
       yield { kind: 'kept', conversation, ageMs, first: firstSequence };
     for (let from = firstSequence; from <= lastSequence; from += pageRecords) {
@@ -148,10 +156,12 @@ export class Exporter {
         yield* this.#introduce(message.from);
         if (message.to !== null) yield* this.#introduce(message.to);
         if (message.body.kind === 'file') yield* this.#content(message.body.file);
-        yield this.#messageLine(message, conversation);
+        const line = this.#messageLine(message, conversation);
+        yield threadReplies.has(sequence) ? { ...line, inThread: true } : line;
         if (amended !== undefined) yield* this.#amended(amended, conversation);
       }
     }
+    yield* this.#settings.linesOf(settings, conversation);
   }
 
   /** The message as it was when the export began, without deleted text. */
@@ -235,7 +245,7 @@ export class Exporter {
   }
 
   /** Copies the conversation's rows, with the memberships of exported accounts. */
-  #capture(conversation: ConversationView, members: Iterable<AccountId>): Captured {
+  #capture(conversation: ConversationView, members: readonly AccountId[]): Captured {
     const memberships: MembershipData[] = [];
     for (const member of members) {
       const membership = conversation.membership(member);
@@ -254,7 +264,8 @@ export class Exporter {
     const amended = new Map<number, AmendedMessage>();
     for (const one of this.#view.amendedMessages(id)) amended.set(one.sequence, copyOf(one));
     const ageMs = this.#view.retentionOf(id)?.ageMs ?? null;
-    return { id, firstSequence, lastSequence, ageMs, memberships, amended };
+    const settings = this.#settings.capture(id, members);
+    return { id, firstSequence, lastSequence, ageMs, memberships, amended, settings };
   }
 
   #accountLine(account: Account): ExportLine {
@@ -276,13 +287,15 @@ export class Exporter {
 
   /** Guests are not exported: their groups go to the member who would inherit them. */
   #groupLine(group: GroupView): ExportLine {
-    const { name, alias, owner, passwordHash, createdMs, address } = group;
+    const { name, alias, owner, passwordHash, createdMs, address, visibility } = group;
     const heir = [owner, ...(owner === null ? [] : group.members())].find(
       (account) => account !== null && this.#uuids.has(account),
     );
     const holder = heir == null ? null : this.#nameOf(heir);
     const alsoCalled = alias === null ? {} : { alias };
-    return { kind: 'group', name, ...alsoCalled, owner: holder, passwordHash, createdMs, address };
+    // A kind of its own: an older version would ignore a new field and import the group as public.
+    const kind = visibility === 'public' ? 'group' : `${visibility}-group`;
+    return { kind, name, ...alsoCalled, owner: holder, passwordHash, createdMs, address };
   }
 
   #membership({ account, joinedBehind, delivered, read, outOfOrderAcks }: MembershipData) {
@@ -300,10 +313,17 @@ export class Exporter {
       to: receiver,
       number,
       replyTo,
-      body,
+      body: exportedBody(body),
       sentMs,
     };
   }
+}
+
+/** Without buttons, which hold a bot's private values and need its webhook. */
+function exportedBody(body: MessageBody): MessageBody {
+  if (body.kind === 'file') return body;
+  const { kind, text, via, manner } = body;
+  return { kind, text, ...(via === undefined ? {} : { via }), ...(manner === undefined ? {} : { manner }) };
 }
 
 /** The state keeps changing the original. */

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { CodedError, errorTable } from '../../base/errors.ts';
 import { parseImportRecord } from '../../chat/codecs/import-codec.ts';
+import type { Command } from '../../chat/commands/registry.ts';
 import type { ImportRecord } from '../../chat/vocabulary/import-types.ts';
 import { type ProposeOwn, rejection, settled } from '../requests/replies.ts';
 import type { Hasher } from '../secrets/hasher.ts';
@@ -12,11 +13,13 @@ import {
   type ImportAnswer,
   type WireRecord,
 } from './file-importer.ts';
+import type { Inventory } from './inventory.ts';
 
 export interface ImporterOptions {
   readonly hasher: Pick<Hasher, 'hash'>;
   readonly proposeOwn: ProposeOwn;
   readonly files: FileImporterOptions['files'];
+  readonly inventory: Pick<Inventory, 'holdsAnother'>;
 }
 
 export class Importer {
@@ -44,13 +47,18 @@ export class Importer {
   async #stepOf(wire: WireRecord): Promise<Step> {
     if (wire.kind === 'file') return { alone: true, start: () => this.#files.begin(wire) };
     if (wire.kind === 'chunk') return { alone: true, start: () => this.#files.put(wire) };
+    if (wire.kind === 'invitation') return { alone: false, start: () => this.#invite(wire) };
     const prepared = await this.#prepared(wire);
     if ('answer' in prepared) return { alone: false, start: async () => prepared.answer };
     const { record } = prepared;
     if (record.kind === 'account' && wire.disabled === true) {
       return { alone: false, start: async () => this.#disable(await this.#propose(record)) };
     }
-    if (record.kind !== 'message' || record.body.kind !== 'file') {
+    if ((record.kind === 'message' || record.kind === 'amended') && typeof wire.sentMs === 'number') {
+      if (await this.#options.inventory.holdsAnother(record, wire.sentMs))
+        return { alone: false, start: async () => occupied };
+    }
+    if (!('body' in record) || record.body.kind !== 'file') {
       return { alone: false, start: () => this.#propose(record) };
     }
     const { manifest } = record.body.file;
@@ -61,17 +69,31 @@ export class Importer {
   /** Before the answer, so that nobody can log in meanwhile who could not where the export was made. */
   async #disable(imported: ImportAnswer): Promise<ImportAnswer> {
     if (imported.kind !== 'done' || imported.account === null) return imported;
-    const { account } = imported;
-    const answer = settled(await this.#options.proposeOwn({ kind: 'set-access', account, disabled: true }));
-    if (answer.kind === 'applied') return imported;
+    return await this.#administer({ kind: 'set-access', account: imported.account, disabled: true });
+  }
+
+  /** A code with which the person sets their first password. */
+  async #invite({ account, codeHash, lifetimeMs }: WireRecord): Promise<ImportAnswer> {
+    if (!isNatural(account) || typeof codeHash !== 'string' || !isNatural(lifetimeMs)) return malformed;
+    return await this.#administer({ kind: 'create-reset', account, codeHash, lifetimeMs });
+  }
+
+  async #administer(
+    command: Extract<Command, { kind: 'set-access' | 'create-reset' }>,
+  ): Promise<ImportAnswer> {
+    const answer = settled(await this.#options.proposeOwn(command));
+    if (answer.kind === 'applied') return { kind: 'done', account: command.account, conversation: null };
     return answer.kind === 'unknown'
       ? { kind: 'unknown' }
       : { kind: 'refused', code: answer.code, text: answer.text };
   }
 
   async #prepared(wire: WireRecord): Promise<Prepared> {
+    // These have kinds of their own, which an older node refuses instead of making the group public.
+    const visibility = /^(private|unnamed)-group$/.exec(String(wire.kind))?.[1];
+    if (visibility !== undefined) return await this.#prepared({ ...wire, kind: 'group', visibility });
+    if (wire.password === undefined) return prepared(wire);
     const { password, ...rest } = wire;
-    if (password === undefined) return prepared(wire);
     // Short passwords are accepted, since the other system allowed them.
     const normal = typeof password === 'string' ? normalisedPassword(password) : null;
     if (normal === null) return { answer: malformed };
@@ -109,5 +131,14 @@ function prepared(wire: WireRecord): Prepared {
   return record === null ? { answer: malformed } : { record };
 }
 
+function isNatural(value: unknown): value is number {
+  return Number.isSafeInteger(value) && Number(value) >= 0;
+}
+
+const occupied: ImportAnswer = {
+  kind: 'refused',
+  code: 'CONFLICT',
+  text: 'Another message has this sequence here.',
+};
 const { code, text } = rejection('BAD_REQUEST');
 const malformed: ImportAnswer = { kind: 'refused', code, text };

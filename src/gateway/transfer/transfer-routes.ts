@@ -1,23 +1,30 @@
 /** `/admin/export` and `/admin/import`, for operators. */
 import { Readable } from 'node:stream';
 import { type Static, Type } from '@sinclair/typebox';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import { MIB } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Exporter } from './exporter.ts';
-import type { ExportLine } from './file-exporter.ts';
 import type { Importer } from './importer.ts';
+import type { Inventory } from './inventory.ts';
 
 export interface TransferRoutesOptions {
   readonly importer: Importer;
+  readonly inventory: Inventory;
   readonly newExporter: (withFiles: boolean) => Exporter;
   readonly barrier: () => Promise<void>;
   readonly logger: Logger;
 }
 
+type Lines = AsyncIterable<object> | Iterable<object>;
+
 const recordsMax = 1_000;
 const exportQuery = Type.Object({
   files: Type.Optional(Type.Union([Type.Literal('yes'), Type.Literal('no')])),
+});
+/** `conversations`: `g:7~0,d:1:2~15`, each with the sequence after which to begin. */
+const historyQuery = Type.Object({
+  conversations: Type.String({ pattern: '^[\\w:]+~\\d{1,15}(?:,[\\w:]+~\\d{1,15})*$' }),
 });
 const importBody = Type.Object(
   { records: Type.Array(Type.Record(Type.String(), Type.Unknown()), { maxItems: recordsMax }) },
@@ -25,7 +32,7 @@ const importBody = Type.Object(
 );
 
 export function addTransferRoutes(scope: FastifyInstance, options: TransferRoutesOptions): void {
-  const { importer, newExporter, barrier, logger } = options;
+  const { importer, inventory, newExporter, barrier, logger } = options;
   const importAction = () => ({ action: 'import', subject: '', joins: true });
   const exportAction = () => ({ action: 'export', subject: '' });
   scope.post<{ Body: Static<typeof importBody> }>(
@@ -33,20 +40,37 @@ export function addTransferRoutes(scope: FastifyInstance, options: TransferRoute
     { schema: { body: importBody }, bodyLimit: 2 * MIB, config: { actionOf: importAction } },
     async ({ body }) => ({ answers: await importer.run(body.records) }),
   );
+  const sendLines = (reply: FastifyReply, lines: Lines): FastifyReply => {
+    // Buffers by bytes rather than lines, which hold up to half a megabyte.
+    const stream = Readable.from(textOf(lines), { objectMode: false });
+    stream.on('error', (error) => logger.warn({ cause: error.message }, 'an export ended early'));
+    return reply.type('application/x-ndjson; charset=utf-8').send(stream);
+  };
+  scope.get('/admin/import/directory', async (_request, reply) => {
+    await barrier();
+    return sendLines(reply, inventory.directory());
+  });
+  scope.get<{ Querystring: Static<typeof historyQuery> }>(
+    '/admin/import/history',
+    { schema: { querystring: historyQuery } },
+    async ({ query }) => {
+      await barrier();
+      const wanted = query.conversations.split(',').map((each) => each.split('~'));
+      return await inventory.history(
+        wanted.map(([conversation = '', after]) => ({ conversation, after: Number(after) })),
+      );
+    },
+  );
   scope.get<{ Querystring: Static<typeof exportQuery> }>(
     '/admin/export',
     { schema: { querystring: exportQuery }, config: { actionOf: exportAction } },
     async (request, reply) => {
       await barrier();
-      const lines = newExporter(request.query.files !== 'no').lines();
-      // Buffers by bytes rather than lines, which hold up to half a megabyte.
-      const stream = Readable.from(textOf(lines), { objectMode: false });
-      stream.on('error', (error) => logger.warn({ cause: error.message }, 'an export ended early'));
-      return reply.type('application/x-ndjson; charset=utf-8').send(stream);
+      return sendLines(reply, newExporter(request.query.files !== 'no').lines());
     },
   );
 }
 
-async function* textOf(lines: AsyncIterable<ExportLine>): AsyncGenerator<string, void, void> {
+async function* textOf(lines: Lines): AsyncGenerator<string, void, void> {
   for await (const line of lines) yield `${JSON.stringify(line)}\n`;
 }

@@ -212,10 +212,13 @@ t.test(
     const world = new World();
     world.register('bob');
     const before = await exported(populatedWorld());
-    const report = await importInto(world, [...before.slice(0, -1), { kind: 'nonsense', name: 'x' }]);
+    const report = await importInto(world, [
+      ...before.slice(0, -1),
+      ...Array(1_001).fill({ kind: 'nonsense', name: 'x' }),
+    ]);
     t.ok(report.refused > 0);
-    t.ok(report.problems.includes('account bob: This name is taken.'), report.problems.join('; '));
-    t.ok(report.problems.length <= 20, 'only the first problems are reported');
+    t.ok(report.problems.includes('line 3: account bob: This name is taken.'), report.problems.join('; '));
+    t.equal(report.problems.length, 1_000, 'only the first problems are reported');
     t.equal(
       world.machine.accountByName('bob')?.passwordHash,
       'hash of bob',

@@ -5,14 +5,17 @@ import t, { type Test } from 'tap';
 import { CodedError } from '../../../src/base/errors.ts';
 import { decodeStream } from '../../../src/base/text-decoding.ts';
 import { encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
-import { type Line, LineImport, type SendRecords } from '../../../src/cli/transfer/line-import.ts';
-import { maxLineChars, textLines } from '../../../src/cli/transfer/text-lines.ts';
+import { maxLineChars, textLines } from '../../../src/cli/transfer/input/text.ts';
+import type { Line } from '../../../src/cli/transfer/line-import.ts';
+import type { Target } from '../../../src/cli/transfer/target.ts';
 import { type Client, connect } from '../../../src/client/index.ts';
 import { Exporter } from '../../../src/gateway/transfer/exporter.ts';
 import { Importer } from '../../../src/gateway/transfer/importer.ts';
+import { Inventory } from '../../../src/gateway/transfer/inventory.ts';
 import { chunkBytes } from '../../../src/protocol/manifest.ts';
 import { makeFile } from '../../files/support/file-cluster.ts';
 import { startNodes, type TestNode, tellAddresses } from '../../harness/gateway.ts';
+import { importLines } from '../../harness/transfer.ts';
 
 interface TestCluster {
   readonly nodes: readonly [TestNode, TestNode];
@@ -43,20 +46,14 @@ async function linesOf({ engine, files }: TestNode, withFiles = true): Promise<r
   return lines;
 }
 
-function intoNode({ engine, files, hasher }: TestNode): SendRecords {
+function intoNode({ engine, files, hasher }: TestNode): Target['send'] {
   const importer = new Importer({
     hasher,
+    inventory: new Inventory(engine.machine, engine.store, { names: 'ascii', keepDays: null }),
     files,
     proposeOwn: (command) => engine.propose(encodeProposal({ numbering: null, actor: null, command })),
   });
   return (records) => importer.run(records);
-}
-
-async function importAll(lines: readonly Line[], send: SendRecords) {
-  const into = new LineImport(send);
-  for (const line of lines) if (line.kind !== 'conclave-export' && line.kind !== 'end') await into.add(line);
-  await into.flush();
-  return into.report();
 }
 
 const large = makeFile(2 * chunkBytes + 1_000, 1).content;
@@ -97,7 +94,7 @@ t.test(
     t.same(await linesOf(nodes[1]), before, 'every node exports the same');
 
     const { nodes: others } = await startCluster(t);
-    const report = await importAll(before, intoNode(others[0]));
+    const report = await importLines(before, intoNode(others[0]));
     t.equal(report.refused, 0, report.problems.join('; '));
     t.same(await linesOf(others[1]), before);
 
@@ -122,8 +119,8 @@ t.test('export: an interrupted import with files can be repeated from the start'
   const before = await linesOf(nodes[0]);
   const { nodes: others } = await startCluster(t);
   const chunks = before.flatMap(({ kind }, at) => (kind === 'chunk' ? [at] : []));
-  await importAll(before.slice(0, chunks[1]), intoNode(others[0]));
-  const report = await importAll(before, intoNode(others[1]));
+  await importLines(before.slice(0, chunks[1]), intoNode(others[0]));
+  const report = await importLines(before, intoNode(others[1]));
   t.equal(report.refused, 0, report.problems.join('; '));
   t.same(await linesOf(others[0]), before);
 });
@@ -138,7 +135,7 @@ t.test('import: a message never refers to missing file content', async (t) => {
     whole.filter(({ kind }) => kind !== 'file' && kind !== 'chunk'),
   );
   const { nodes: others } = await startCluster(t);
-  const report = await importAll(withoutFiles, intoNode(others[0]));
+  const report = await importLines(withoutFiles, intoNode(others[0]));
   t.equal(report.refused, 0, report.problems.join('; '));
   const bodies = kindsOf(await linesOf(others[0]), 'message').map(({ body }) => body);
   t.ok(bodies.some((body) => JSON.stringify(body).includes('sent a file: large.bin')));
@@ -148,10 +145,10 @@ t.test('import: a message never refers to missing file content', async (t) => {
   const last = whole.findLastIndex(({ kind }) => kind === 'chunk');
   const lost = whole.filter((_, at) => at !== last);
   const { nodes: third } = await startCluster(t);
-  t.equal((await importAll(lost, intoNode(third[0]))).refused, 0);
+  t.equal((await importLines(lost, intoNode(third[0]))).refused, 0);
   const wrong = whole.map((line, at) => (at === last ? { ...line, content: 'AAAA' } : line));
   const { nodes: fourth } = await startCluster(t);
-  const partial = await importAll(wrong, intoNode(fourth[0]));
+  const partial = await importLines(wrong, intoNode(fourth[0]));
   t.equal(partial.refused, 1, partial.problems.join('; '));
   const count = kindsOf(whole, 'message').length;
   for (const node of [third[0], fourth[0]]) t.equal(kindsOf(await linesOf(node), 'message').length, count);
@@ -184,11 +181,13 @@ t.test('lines: are the same for every chunk size, and an endless line is rejecte
   const bytes = Buffer.from(text);
   for (let size = 1; size <= bytes.length; size++) {
     const lines: string[] = [];
-    for await (const line of textLines(decodeStream(pieces(bytes, size), 'utf-8'))) lines.push(line);
+    for await (const line of textLines(decodeStream(pieces(bytes, size), 'utf-8'), 'f'))
+      if (line.text.trim() !== '') lines.push(line.text);
     t.same(lines, ['{"a":"é"}', '{"b":2}', '{"c":3}']);
   }
   const endless = textLines(
     decodeStream(pieces(new Uint8Array(maxLineChars + 2).fill(0x61), 65_536), 'utf-8'),
+    'f',
   );
   await t.rejects(endless.next(), { code: 'USAGE' });
 });

@@ -1,18 +1,12 @@
 /** Data of older systems: import and export of the JSON database of the messenger, import of MySQL dumps. */
 import t from 'tap';
 import { CodedError } from '../../../src/base/errors.ts';
-import {
-  DatabaseWriter,
-  linesOfDatabase,
-  readJsonDatabase,
-} from '../../../src/cli/transfer/json-database.ts';
-import { LineImport } from '../../../src/cli/transfer/line-import.ts';
-import { DumpReader, type DumpTable } from '../../../src/cli/transfer/mysql-dump.ts';
-import { linesOfDump } from '../../../src/cli/transfer/mysql-lines.ts';
-import { Importer } from '../../../src/gateway/transfer/importer.ts';
+import { DatabaseWriter } from '../../../src/cli/transfer/json-database.ts';
+import { DumpReader, type DumpRow } from '../../../src/cli/transfer/readers/sql-statements.ts';
 import { textTo, World } from '../../chat/support/world.ts';
 import { PlainHasher } from '../../harness/gateway.ts';
-import { exported, importInto, noFiles } from '../../harness/transfer.ts';
+import { exported, importInto, targetOf } from '../../harness/transfer.ts';
+import { importFiles, transcript } from './support/imports.ts';
 
 const database = {
   user_list: [
@@ -30,7 +24,7 @@ const database = {
 
 async function importDatabase(text: string): Promise<World> {
   const world = new World();
-  const report = await importInto(world, linesOfDatabase(readJsonDatabase(text), 1_700_000_000_000));
+  const report = await importFiles(world, { db: text });
   if (report.refused > 0) throw new Error(report.problems.join('; '));
   return world;
 }
@@ -113,21 +107,49 @@ t.test('json database: export and import keep the order of messages from several
 
 t.test('json database: importing the same file twice creates no duplicates', async (t) => {
   const world = await importDatabase(JSON.stringify(database));
-  const lines = linesOfDatabase(readJsonDatabase(JSON.stringify(database)), 1_700_000_000_000);
-  const report = await importInto(world, lines);
+  const report = await importFiles(world, { copy: JSON.stringify(database) });
   t.equal(report.refused, 0);
   t.same((await exportDatabase(world)).message_list, database.message_list);
 });
 
-t.test('json database: a malformed file is a usage error', async (t) => {
-  t.throws(() => readJsonDatabase('nonsense'), { code: 'USAGE' });
-  t.throws(() => readJsonDatabase('{"user_list": [{"username": 7}]}'), { code: 'USAGE' });
+t.test('json database: reads the keys that the program itself writes, in both versions', async (t) => {
+  const [ida, jo] = ['ida', 'Jo Lee'].map((name) => ({
+    _User__username: name,
+    _User__password: 'pw',
+    _User__email: name,
+  }));
+  const messages = [
+    { _Message__id: '000007', _Message__user_from: ida, _Message__user_to: jo, _Message__content: 'one' },
+    { id: '000008', user_from: jo, user_to: ida, content: 'two' },
+  ];
+  for (const db of [
+    { user_list: [ida, jo], message_list: messages },
+    { user_dict: [ida, jo], messages_dict: messages },
+  ]) {
+    t.same((await exportDatabase(await importDatabase(JSON.stringify(db)))).message_list, [
+      { number: 7, from: 'ida', to: 'jo.lee', text: 'one', delivered: false },
+      { number: 8, from: 'jo.lee', to: 'ida', text: 'two', delivered: false },
+    ]);
+  }
 });
 
-function readMysqlDump(text: string): readonly DumpTable[] {
-  const reader = new DumpReader();
-  reader.push(text);
-  return reader.end();
+t.test('json database: names the place of a malformed record', async (t) => {
+  const db = JSON.stringify({
+    user_list: [{ _name: 'a' }],
+    message_list: [{ number: -1, from: 'a', to: 'b' }],
+  });
+  t.match((await importFiles(new World(), { db })).problems, [
+    /user_list\.0: username is missing; there is _name/,
+    /message_list\.0: number is "-1"/,
+  ]);
+});
+
+function readRows(text: string, size = text.length): readonly DumpRow[] {
+  const rows: DumpRow[] = [];
+  const reader = new DumpReader(new Map(), (row) => rows.push(row));
+  for (let at = 0; at < text.length; at += size) reader.push(text.slice(at, at + size));
+  if (!reader.end()) throw new Error('cut');
+  return rows;
 }
 
 const dump = String.raw`-- MySQL dump 10.13
@@ -153,16 +175,10 @@ t.test(
   'mysql dump: imports users and groups with their passwords, and messages with their times',
   async (t) => {
     const world = new World();
-    const problems: string[] = [];
-    const remarks: string[] = [];
-    const lines = linesOfDump(readMysqlDump(dump), 1_700_000_000_000, {
-      problem: (text) => problems.push(text),
-      remark: (text) => remarks.push(text),
-    });
-    const report = await importInto(world, lines);
-    t.equal(report.refused, 0, report.problems.join('; '));
-    t.same(problems, ['message of ghost to club: no such user or group']);
-    t.same(remarks, ['The group "The Club" is called club here.']);
+    const report = await importFiles(world, { dump });
+    t.equal(report.refused, 1);
+    t.match(report.problems, [/dump:17: the dump has no user "ghost"/]);
+    t.match(report.names, [{ from: '#The Club', to: '#the-club' }]);
     t.match(world.machine.accountByEmail('DANA@example.org'), { name: 'dana', passwordHash: 'plain secret' });
     t.match(world.machine.accountByName('eli'), { passwordHash: "plain it's, (odd)" });
     const club = world.machine.groupByName('club');
@@ -184,7 +200,7 @@ t.test(
     const world = new World();
     const text = `INSERT INTO users (name,password) VALUES ('ann','pw');
     INSERT INTO groupchat (id,name) VALUES ('100','team'),('101','club');`;
-    await importInto(world, linesOfDump(readMysqlDump(text), 0, { problem: t.fail, remark: t.fail }));
+    await importFiles(world, { text });
     const ann = world.machine.accountByName('ann')?.id ?? 0;
     const join = { kind: 'join-group', name: '100', create: true, passwordHash: null } as const;
     const seen = { group: world.machine.groupByName('team')?.id ?? '', credential: 1 };
@@ -200,40 +216,24 @@ t.test(
   },
 );
 
-t.test('json database: reads a user with 200,000 messages', async (t) => {
-  const message = { from: 'user', to: 'user2', text: 'x', delivered: true };
-  const message_list = Array.from({ length: 200_000 }, (_, at) => ({ ...message, number: at + 1 }));
-  const [first] = linesOfDatabase({ ...database, message_list }, 1_700_000_000_000);
-  t.match(first, { kind: 'account', name: 'user', sent: 200_000 });
-});
-
-t.test('json database: an account without a password gets a random one', async (t) => {
+t.test('json database: nobody can log in to an account without a password', async (t) => {
   const world = await importDatabase('{"user_list":[{"username":"user","password":""}]}');
-  t.match(world.machine.accountByName('user')?.passwordHash, /^plain .{36}$/);
+  t.equal(world.machine.accountByName('user')?.passwordHash, '');
 });
 
 t.test('json database: import retries an account when the password hasher is busy', async (t) => {
   const world = new World();
   const hasher = new PlainHasher();
   let busy = 2;
-  const importer = new Importer({
-    files: noFiles,
+  const target = targetOf(world, {
     hasher: {
       hash: (password) => {
         busy -= 1;
         return busy >= 0 ? Promise.reject(new CodedError('BUSY')) : hasher.hash(password);
       },
     },
-    proposeOwn: async (command) => {
-      const { result } = world.raw(command);
-      return { kind: 'applied', index: world.index, result };
-    },
   });
-  const into = new LineImport((records) => importer.run(records));
-  const lines = linesOfDatabase(readJsonDatabase(JSON.stringify(database)), 1_700_000_000_000);
-  for (const line of lines) await into.add(line);
-  await into.flush();
-  t.equal(into.report().refused, 0, into.report().problems.join('; '));
+  t.same((await importFiles(world, { db: JSON.stringify(database) }, { target })).problems, []);
   t.same(await exportDatabase(world), await exportDatabase(await importDatabase(JSON.stringify(database))));
 });
 
@@ -246,17 +246,17 @@ t.test('mysql dump: SQL inside strings and comments is not parsed as a statement
     'CREATE TABLE `texts` (\n  `first` text,\n  `second` text\n);\n',
   ].join('');
   t.same(
-    readMysqlDump(text).map(({ name, columns, rows }) => [name, columns, rows.length]),
+    readRows(text).map(({ table, line }) => [table, line]),
     [
-      ['users', ['id', 'name'], 1],
-      ['texts', ['first', 'second'], 1],
+      ['users', 5],
+      ['texts', 6],
     ],
   );
 });
 
 t.test(
   'mysql dump: reads unquoted names and binary columns, and does not take message_id for the text',
-  (t) => {
+  async (t) => {
     const text = [
       'CREATE TABLE users (',
       '  email varchar(100) NOT NULL,',
@@ -278,15 +278,14 @@ t.test(
       ');',
       "INSERT INTO chat_messages VALUES (1,11,'hello','dev','2022-01-02 03:04:05');",
     ].join('\n');
-    const lines = [...linesOfDump(readMysqlDump(text), 0, { problem: t.fail, remark: t.fail })];
-    t.match(lines, [
-      { kind: 'account', name: 'alfa', email: 'a@x.org', password: 's, (1' },
-      { kind: 'account', name: 'bravo', email: 'b@x.org', password: 's12' },
-      { kind: 'group', name: 'Developers', alias: 'dev' },
-      { kind: 'member', conversation: '#Developers' },
-      { kind: 'message', body: { text: 'hello' }, sentMs: Date.UTC(2022, 0, 2, 3, 4, 5) },
+    const world = new World();
+    await importFiles(world, { text });
+    t.match(world.machine.accounts(), [
+      { name: 'alfa', email: 'a@x.org', passwordHash: 'plain s, (1' },
+      { name: 'bravo', email: 'b@x.org', passwordHash: 'plain s12' },
     ]);
-    t.end();
+    t.equal(world.machine.groupByName('dev')?.name, 'Developers');
+    t.same(await transcript(world), ['#Developers group: alfa', '1 2022-01-02 03:04:05 alfa: hello']);
   },
 );
 
@@ -296,6 +295,7 @@ t.test('mysql dump: reads every form of INSERT in pieces of any size, but none i
     `insert into "users" values (1,_utf8mb4'da''na',x'41'), (2, 'eli' , "b\\"c");`,
     "  REPLACE INTO `db`.`users` (`id`,name,password) VALUES (3,'x;(',-1.5);",
     "INSERT IGNORE INTO db.users VALUES(4,'--y',NULL); -- it's a comment",
+    "INSERT INTO db.`Users` SET id = 6, name = 'x', password = _binary 0x41;",
     'DELIMITER ;;',
     "CREATE TRIGGER t BEFORE INSERT ON users FOR EACH ROW BEGIN INSERT INTO users VALUES (9,'no','no'); END ;;",
     'DELIMITER ;',
@@ -306,14 +306,13 @@ t.test('mysql dump: reads every form of INSERT in pieces of any size, but none i
     ['2', 'eli', 'b"c'],
     ['3', 'x;(', '-1.5'],
     ['4', '--y', null],
+    ['6', 'x', 'A'],
     ['5', 'z', '\u{1f511}'],
   ];
   for (const size of [1, 2, 5, 64, text.length]) {
-    const reader = new DumpReader();
-    for (let at = 0; at < text.length; at += size) reader.push(text.slice(at, at + size));
     t.same(
-      reader.end(),
-      [{ name: 'users', columns: ['id', 'name', 'password'], rows, count: 5 }],
+      readRows(text, size).map(({ table, columns, values }) => [table, columns, values]),
+      rows.map((values) => ['users', ['id', 'name', 'password'], values]),
       `${size} at a time`,
     );
   }
@@ -322,47 +321,36 @@ t.test('mysql dump: reads every form of INSERT in pieces of any size, but none i
 
 t.test(
   'mysql dump: resolves duplicate group names, ids that equal user names, and several time formats',
-  (t) => {
+  async (t) => {
     const text = `
     INSERT INTO users (id,name,password) VALUES (1,'2','pw'),(2,'ann','pw'),(3,NULL,'pw');
     INSERT INTO groupchat (id,name) VALUES (100,'team'),(101,'team'),('x!','chess club');
     INSERT INTO chat (sender,room,text,time) VALUES
       (1,100,'a','1700000000'),(2,101,'b','02/01/2024'),(2,'x!','c','2024-01-02 03:04:05.250'),(2,100,'d','soon');`;
-    const said: string[] = [];
-    const notes = {
-      problem: (about: string) => said.push(about),
-      remark: (about: string) => said.push(about),
-    };
-    const lines = [...linesOfDump(readMysqlDump(text), 5_000, notes)];
-    const [two, ann] = lines;
-    t.match(
-      lines.filter(({ kind }) => kind === 'group'),
-      [{ name: 'team', alias: '100' }, { name: '101' }, { name: 'chess-club' }],
-    );
-    t.match(
-      lines.filter(({ kind }) => kind === 'message'),
-      [
-        { conversation: '#team', from: two?.account, sentMs: 1_700_000_000_000 },
-        { conversation: '#team', from: ann?.account, sentMs: Date.UTC(2024, 0, 2, 3, 4, 5, 250) },
-        { conversation: '#101', from: ann?.account, sentMs: 1_700_000_000_000 },
-        { conversation: '#chess-club', from: ann?.account, sentMs: Date.UTC(2024, 0, 2, 3, 4, 5, 250) },
-      ],
-    );
-    t.match(said.join('\n'), /1 users without a name/);
-    t.match(said.join('\n'), /"team" is called 101 here/);
-    t.match(said.join('\n'), /2 times are not understood, as "02\/01\/2024"/);
-    t.end();
+    const world = new World();
+    await t.rejects(importFiles(world, { text }), {
+      message: /text:5: "02\/01\/2024" may have the day or the month first/,
+    });
+    const report = await importFiles(world, { text }, { dateOrder: 'dmy' });
+    t.same(await transcript(world), [
+      '#chess-club group: ann',
+      '1 2024-01-02 03:04:05 ann: c',
+      '#team group: 2.user ann',
+      '1 2023-11-14 22:13:20 2.user: a',
+      '2 2024-01-02 03:04:05 ann: d',
+      '#team-2 group: ann',
+      '1 2024-01-02 00:00:00 ann: b',
+    ]);
+    t.equal(world.machine.groupByName('101')?.name, 'team-2');
+    t.match(report.problems, [/text:2: the user "3" has no name/]);
+    t.match(Object.values(report.notes), [{ count: 1, first: /text:5 "soon"/ }]);
   },
 );
 
-t.test('mysql dump: an empty or truncated dump does not throw', async (t) => {
-  for (const text of [
-    '',
-    'INSERT INTO `x` VALUES (',
-    "INSERT INTO x VALUES ('",
-    'CREATE TABLE `t` (\n',
-    dump.slice(0, 700),
-  ]) {
-    t.ok(Array.isArray(readMysqlDump(text)));
+t.test('mysql dump: a truncated dump imports nothing', async (t) => {
+  for (const end of ['INSERT INTO `x` VALUES (', "INSERT INTO x VALUES ('", 'INSERT INTO x VALUES (1),']) {
+    const world = new World();
+    await t.rejects(importFiles(world, { dump: dump + end }), { message: /dump:18: the dump is cut/ });
+    t.equal(world.index, 0);
   }
 });

@@ -3,7 +3,7 @@ import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import t from 'tap';
-import { exportChat } from '../../../src/cli/transfer/chat-transfer.ts';
+import { exportChat } from '../../../src/cli/transfer/export-command.ts';
 import { startNodes, testOperatorKey } from '../../harness/gateway.ts';
 
 t.test('export: writes to standard output for the file name -, as without a name', async (t) => {

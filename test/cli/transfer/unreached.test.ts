@@ -1,7 +1,7 @@
 /** Exit code 2 means an unknown outcome, as for every other command. */
 import { join } from 'node:path';
 import t from 'tap';
-import { importChat } from '../../../src/cli/transfer/chat-transfer.ts';
+import { importChat } from '../../../src/cli/transfer/import-command.ts';
 import { loadClusterKey } from '../../../src/replication/transport/cluster-key.ts';
 
 t.test('import: reports an unknown outcome when no node answers', async (t) => {

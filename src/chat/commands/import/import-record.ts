@@ -1,25 +1,26 @@
-import { groupMark } from '../../../base/addresses.ts';
-import { assert, unreachable } from '../../../base/assert.ts';
 import { limits } from '../../../base/limits.ts';
-import { exceedsBytes } from '../../codecs/bytes.ts';
 import { importedRecord } from '../../codecs/import-codec.ts';
-import { encodeMessage } from '../../codecs/message-codec.ts';
-import type { Conversation } from '../../conversations/conversation.ts';
 import { bearerName, foldName, formatOfName, isName, isPreparedName } from '../../names/names.ts';
 import { isDisplayName, isEmail } from '../../names/profile-fields.ts';
 import { isUuid } from '../../names/uuid.ts';
-import type { ImportedMembership, ImportRecord } from '../../vocabulary/import-types.ts';
-import type { Account, MembershipData, MessageBody, RejectionCode, Result } from '../../vocabulary/types.ts';
+import type { ImportedMembership, ImportRecord, RecordOf } from '../../vocabulary/import-types.ts';
+import type { Account, MembershipData, RejectionCode, Result } from '../../vocabulary/types.ts';
 import { firstCredential } from '../accounts/new-account.ts';
 import { command } from '../command.ts';
-import { accept, type Context, reject, type Tables } from '../context.ts';
-import { validationError } from '../files/send-file.ts';
+import { type Context, reject, type Tables } from '../context.ts';
 import { hashError, hasMostGroups, nameError } from '../groups/group-rights.ts';
-import { isReaction } from '../messages/react.ts';
+import { importOrigin, importPost, importRevision, importSeen, originError } from './import-foreign.ts';
+import { importAmended, importFile, importKept, importMessage, importReceipt } from './import-messages.ts';
+import {
+  importDetails,
+  importPin,
+  importPreferences,
+  importProfile,
+  importThread,
+} from './import-settings.ts';
+import { imported } from './imported.ts';
 
-type RecordOf<Kind extends ImportRecord['kind']> = Extract<ImportRecord, { kind: Kind }>;
-
-/** Applies a record of an import. A record that exists already is accepted and changes nothing. */
+/** Applies a record of an import. A record that exists already changes nothing. */
 export const importRecord = command({
   kind: 'import',
   tag: 100,
@@ -48,6 +49,24 @@ export const importRecord = command({
         return importAmended(context, record);
       case 'receipt':
         return importReceipt(context, record);
+      case 'profile':
+        return importProfile(context, record);
+      case 'details':
+        return importDetails(context, record);
+      case 'pin':
+        return importPin(context, record);
+      case 'thread':
+        return importThread(context, record);
+      case 'preferences':
+        return importPreferences(context, record);
+      case 'origin':
+        return importOrigin(context, record);
+      case 'post':
+        return importPost(context, record);
+      case 'revision':
+        return importRevision(context, record);
+      case 'seen':
+        return importSeen(context, record);
     }
   },
 });
@@ -60,11 +79,22 @@ function sinceFormat(record: ImportRecord): number {
     case 'kept':
       return 2;
     case 'message':
+      if (record.inThread === true || 'manner' in record.body) return 5;
       return record.body.kind === 'file' || record.body.via !== undefined ? 2 : 1;
     case 'group':
+      if (record.visibility !== undefined || record.origin !== undefined) return 5;
       return record.alias === undefined ? 1 : 3;
-    default:
+    case 'account':
+      return record.accountKind === 'member' && (isName(record.name) || isPreparedName(record.name))
+        ? formatOfName(record.name)
+        : 1;
+    case 'deleted-account':
+    case 'direct':
+    case 'member':
+    case 'receipt':
       return 1;
+    default:
+      return 5;
   }
 }
 
@@ -122,21 +152,27 @@ function accountError({ entry, tables }: Context, record: RecordOf<'account'>): 
 /** A group with the same name and creation time is the same group. Its owner may join later. */
 function importGroup(context: Context, record: RecordOf<'group'>): Result {
   const { tables, entry } = context;
-  const { name, owner, passwordHash, createdMs, address } = record;
+  const { name, owner, passwordHash, createdMs, address, origin, visibility = 'public' } = record;
   const { conversations, accounts } = tables;
   const known = conversations.groups.byName(name);
   if (known !== undefined) {
     const isSame = known.folded === foldName(name) && known.createdMs === createdMs;
-    return isSame ? imported(null, known.id) : reject('GROUP_TAKEN');
+    // What was written in private must not reach a group that is public here.
+    const wouldReveal = visibility !== 'public' && known.visibility === 'public';
+    return isSame && !wouldReveal ? imported(null, known.id) : reject('GROUP_TAKEN');
   }
-  const error = nameError(tables, name) ?? hashError(passwordHash);
+  const error =
+    nameError(tables, name) ??
+    hashError(passwordHash) ??
+    (origin === undefined ? null : originError(context, origin));
   if (error !== null) return reject(error);
   if (owner !== null && accounts.byId(owner) === undefined) return reject('UNKNOWN_USER');
   if (hasMostGroups(context)) return reject('TOO_MANY_GROUPS');
   const id = `g:${entry.index}`;
   const alias = freeAlias(tables, record);
-  const data = { id, name, alias, owner, passwordHash, credential: 1, createdMs, address };
+  const data = { id, name, alias, owner, passwordHash, credential: 1, createdMs, address, visibility };
   conversations.addGroup({ ...data, listenerPort: null, lastSequence: 0, lastIndex: 0 });
+  if (origin !== undefined) tables.imports.link({ origin, account: 0, conversation: id, members: [] });
   return imported(null, id);
 }
 
@@ -179,134 +215,6 @@ function importMember(context: Context, { conversation: id, place }: RecordOf<'m
   return imported(null, id);
 }
 
-/** No account has this id: leases of an import count only against the cluster's quota. */
-const importer = 0;
-
-/** Reserves space as an upload does. A repeated import renews it. The node checks whether the content has arrived. */
-function importFile({ tables: { files }, entry }: Context, record: RecordOf<'file'>): Result {
-  const { manifest, bytes } = record;
-  if (!/^[0-9a-f]{64}$/.test(manifest)) return reject('BAD_REQUEST');
-  const untilMs = entry.clusterMs + files.bounds.leaseMs;
-  files.grant({ account: importer, manifest, bytes, untilMs, index: entry.index });
-  return imported(null, null);
-}
-
-function importMessage(context: Context, record: RecordOf<'message'>): Result {
-  const { tables, entry } = context;
-  const { kind, ...content } = record;
-  assert(kind === 'message', 'the caller chose by kind');
-  const conversation = tables.conversations.byId(record.conversation);
-  if (conversation === undefined) return reject('UNKNOWN_GROUP');
-  if (record.sequence <= conversation.lastSequence) return imported(null, conversation.id);
-  // An earlier message is missing.
-  if (record.sequence !== conversation.lastSequence + 1) return reject('STALE_SEQUENCE');
-  const error = bodyError(context, record.body);
-  if (error !== null) return reject(error);
-  const message = { ...content, index: entry.index };
-  tables.conversations.append(conversation, message, encodeMessage(message));
-  if (record.body.kind === 'file') {
-    const { manifest, bytes } = record.body.file;
-    const { sequence, from: owner } = record;
-    tables.files.refer({ id: entry.index, conversation: conversation.id, sequence, manifest, bytes, owner });
-  }
-  // Send the usual event, so that subscribers see no gap.
-  const fromName = tables.accounts.byId(record.from)?.name ?? '';
-  const toName = record.to === null ? nameOf(conversation) : (tables.accounts.byId(record.to)?.name ?? '');
-  context.emit({ kind: 'message', message, fromName, toName });
-  return imported(null, conversation.id);
-}
-
-function bodyError({ tables }: Context, body: MessageBody): RejectionCode | null {
-  switch (body.kind) {
-    case 'text':
-      return exceedsBytes(body.text, limits.messageBytes) ? 'TOO_LONG' : null;
-    case 'file': {
-      const { manifest, bytes } = body.file;
-      const error = validationError(body.file);
-      if (error !== null) return error;
-      return tables.files.lease(importer, manifest)?.bytes === bytes ? null : 'UNKNOWN_UPLOAD';
-    }
-    default:
-      return unreachable(body);
-  }
-}
-
-/** Imports retention settings, unless the conversation already has some. */
-function importKept({ tables }: Context, { conversation: id, ageMs, first }: RecordOf<'kept'>): Result {
-  const { conversations, retention } = tables;
-  const conversation = conversations.byId(id);
-  if (conversation === undefined) return reject('UNKNOWN_GROUP');
-  if (first < 1) return reject('BAD_REQUEST');
-  if (retention.get(id) === undefined) {
-    if (ageMs !== null) retention.setAge(id, ageMs);
-    if (first > 1 && conversation.lastSequence === 0) {
-      conversations.beginAt(conversation, first);
-      retention.cut(id, first, 1);
-    }
-  }
-  return imported(null, id);
-}
-
-/** Imports the state of an amended message, unless it was amended here. */
-function importAmended({ tables }: Context, record: RecordOf<'amended'>): Result {
-  const { conversation: id, sequence, deleted: isDeleted, editedMs, reactions } = record;
-  const conversation = tables.conversations.byId(id);
-  if (conversation === undefined) return reject('UNKNOWN_GROUP');
-  // The message is not imported yet.
-  if (sequence > conversation.lastSequence) return reject('STALE_SEQUENCE');
-  if (sequence < 1 || (isDeleted && reactions.length > 0) || !areValidReactions(reactions))
-    return reject('BAD_REQUEST');
-  const isKept = sequence >= conversation.firstSequence;
-  if (isKept && tables.amendments.of(id, sequence) === undefined) {
-    const none = { revision: 0, textRevision: 0, reactionRevision: 0 };
-    tables.amendments.adopt({ conversation: id, sequence, ...none, isDeleted, editedMs, reactions });
-  }
-  return imported(null, id);
-}
-
-function areValidReactions(reactions: RecordOf<'amended'>['reactions']): boolean {
-  const all = reactions.flatMap(({ accounts }) => accounts);
-  const kinds = new Set(reactions.map(({ reaction }) => reaction));
-  return (
-    kinds.size === reactions.length &&
-    kinds.size <= limits.reactionsPerMessage &&
-    all.length <= limits.reactersPerMessage &&
-    reactions.every(({ reaction, accounts }) => isReaction(reaction) && isSet(accounts))
-  );
-}
-
-function isSet(accounts: readonly number[]): boolean {
-  return accounts.length > 0 && new Set(accounts).size === accounts.length;
-}
-
-function importReceipt({ tables }: Context, record: RecordOf<'receipt'>): Result {
-  const { kind, due, ...receipt } = record;
-  assert(kind === 'receipt', 'the caller chose by kind');
-  const { accounts, conversations, senders } = tables;
-  if (accounts.byId(receipt.from) === undefined) return reject('UNKNOWN_USER');
-  const conversation = conversations.byId(receipt.conversation);
-  if (conversation?.kind !== 'direct') return reject('UNKNOWN_GROUP');
-  if (senders.hasReceipt(receipt.from, receipt.number)) return imported(null, receipt.conversation);
-  // The message was delivered since an earlier run of this import.
-  if (!due && conversation.isDelivered(receipt.to, receipt.sequence)) return imported(null, conversation.id);
-  // The message is not imported yet.
-  if (receipt.sequence > conversation.lastSequence) return reject('STALE_SEQUENCE');
-  // Each receipt belongs to its own message, which the sender's counter includes.
-  const isOwn = receipt.number <= senders.sentBy(receipt.from);
-  if (!isOwn || senders.isWaitedFor(receipt.conversation, receipt.sequence)) return reject('BAD_REQUEST');
-  if (senders.isFull(receipt.from)) return reject('TOO_MANY_PENDING');
-  senders.expect(receipt, due);
-  return imported(null, receipt.conversation);
-}
-
 function membershipOf({ singles, ...membership }: ImportedMembership): MembershipData {
   return { ...membership, outOfOrderAcks: singles, joinedIndex: 0 };
-}
-
-function nameOf(conversation: Conversation): string {
-  return groupMark + (conversation.kind === 'group' ? conversation.name : conversation.id);
-}
-
-function imported(account: number | null, conversation: string | null): Result {
-  return accept({ kind: 'imported', account, conversation });
 }

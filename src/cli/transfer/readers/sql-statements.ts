@@ -1,34 +1,30 @@
-/**
- * Reads the tables of a MySQL dump as a stream. Understands `CREATE TABLE`, `INSERT` and `REPLACE` as written by `mysqldump`, phpMyAdmin
- * and HeidiSQL, and skips other statements.
- */
+/** Parses `CREATE TABLE`, `INSERT` and `REPLACE` as a stream, and skips other statements. */
+import { isUtf8 } from 'node:buffer';
+import { decodeWindows1252 } from '../../../base/western-text.ts';
 import { type SqlToken, SqlTokenizer } from './sql-tokens.ts';
 
-export interface DumpTable {
-  readonly name: string;
-  readonly columns: readonly string[];
-  readonly rows: readonly (readonly (string | null)[])[];
-  /** Includes rows that were not kept. */
-  readonly count: number;
+export interface DumpRow {
+  /** In lower case. */
+  readonly table: string;
+  /** Undefined if neither the statement nor a `CREATE TABLE` has named them. */
+  readonly columns: readonly string[] | undefined;
+  readonly values: readonly (string | null)[];
+  readonly line: number;
 }
 
-interface Rows {
-  readonly kept: (readonly (string | null)[])[];
-  count: number;
-}
 /** Receives one token at each `yield`. */
 type Parser<Result> = Generator<undefined, Result, SqlToken>;
 
-/** Never throws. */
 export class DumpReader {
-  readonly #columns = new Map<string, readonly string[]>();
-  readonly #rows = new Map<string, Rows>();
-  readonly #isOfUse: (table: Pick<DumpTable, 'name' | 'columns'>) => boolean;
+  readonly #columns: Map<string, readonly string[]>;
+  readonly #take: (row: DumpRow) => void;
   readonly #tokens: SqlTokenizer;
+  #isWithinRows = false;
 
-  /** Rows of other tables are only counted. */
-  constructor(isOfUse: (table: Pick<DumpTable, 'name' | 'columns'>) => boolean = () => true) {
-    this.#isOfUse = isOfUse;
+  /** Adds the columns of each table to `columns`. */
+  constructor(columns: Map<string, readonly string[]>, take: (row: DumpRow) => void) {
+    this.#columns = columns;
+    this.#take = take;
     const parser = this.#statements();
     parser.next();
     this.#tokens = new SqlTokenizer((token) => parser.next(token));
@@ -38,13 +34,13 @@ export class DumpReader {
     this.#tokens.push(part);
   }
 
-  end(): readonly DumpTable[] {
-    this.#tokens.end();
-    const names = new Set([...this.#columns.keys(), ...this.#rows.keys()]);
-    return Array.from(names, (name) => {
-      const { kept: rows, count } = this.#rows.get(name) ?? { kept: [], count: 0 };
-      return { name, columns: this.#columns.get(name) ?? [], rows, count };
-    });
+  get line(): number {
+    return this.#tokens.line;
+  }
+
+  /** False if the dump is cut. */
+  end(): boolean {
+    return this.#tokens.end() && !this.#isWithinRows;
   }
 
   *#statements(): Parser<never> {
@@ -69,7 +65,7 @@ export class DumpReader {
 
   *#create(): Parser<void> {
     let token = yield;
-    if (keyword(token) === 'TEMPORARY') token = yield;
+    while (['OR', 'REPLACE', 'TEMPORARY'].includes(keyword(token))) token = yield;
     if (keyword(token) !== 'TABLE') return yield* restOf(token);
     token = yield;
     while (['IF', 'NOT', 'EXISTS'].includes(keyword(token))) token = yield;
@@ -94,24 +90,39 @@ export class DumpReader {
     while (modifiers.has(keyword(token))) token = yield;
     const [name, next] = yield* tableName(token);
     token = next;
+    let columns = this.#columns.get(name);
     if (isMark(token, '(')) {
       const named: string[] = [];
       for (token = yield; !isMark(token, ')'); token = yield)
         if (token.kind !== 'mark') named.push(token.text);
-      this.#columns.set(name, named);
+      columns = named;
       token = yield;
     }
+    if (keyword(token) === 'SET') return yield* this.#assignments(name);
     if (!['VALUES', 'VALUE'].includes(keyword(token))) return yield* restOf(token);
-    const rows = this.#rows.get(name) ?? { kept: [], count: 0 };
-    this.#rows.set(name, rows);
-    const isKept = this.#isOfUse({ name, columns: this.#columns.get(name) ?? [] });
+    this.#isWithinRows = true;
     for (token = yield; isMark(token, '(') || isMark(token, ','); token = yield) {
+      this.#isWithinRows = true;
       if (isMark(token, ',')) continue;
-      const values = yield* row();
-      rows.count += 1;
-      if (isKept) rows.kept.push(values);
+      const { line } = this;
+      this.#take({ table: name, columns, values: (yield* items()).map(readValue), line });
+      this.#isWithinRows = false;
     }
     yield* restOf(token);
+  }
+
+  /** `INSERT INTO users SET name = 'ann', …` */
+  *#assignments(table: string): Parser<void> {
+    const { line } = this;
+    this.#isWithinRows = true;
+    const pairs = yield* items();
+    this.#isWithinRows = false;
+    this.#take({
+      table,
+      columns: pairs.map(([name]) => name?.text ?? ''),
+      values: pairs.map((pair) => readValue(pair.slice(2))),
+      line,
+    });
   }
 }
 
@@ -123,22 +134,23 @@ const noColumn = /^(?:PRIMARY|UNIQUE|FULLTEXT|SPATIAL|FOREIGN|KEY|INDEX|CONSTRAI
 function* tableName(first: SqlToken): Parser<readonly [name: string, next: SqlToken]> {
   let name = first;
   let next = yield;
-  while (isMark(next, '.')) {
-    name = yield;
+  // A dot without quotation marks on both sides is part of a word.
+  while (next.text.startsWith('.') || (name.kind === 'word' && name.text.endsWith('.'))) {
+    name = isMark(next, '.') ? yield : next;
     next = yield;
   }
-  return [name.kind === 'word' ? name.text.replace(/^.*\./, '') : name.text, next];
+  return [(name.kind === 'word' ? name.text.replace(/^.*\./, '') : name.text).toLowerCase(), next];
 }
 
-/** Starts after the opening bracket. */
-function* row(): Parser<readonly (string | null)[]> {
-  const values: (string | null)[] = [];
+/** The tokens between commas, up to the closing bracket or the end of the statement. */
+function* items(): Parser<readonly SqlToken[][]> {
+  const values: SqlToken[][] = [];
   let value: SqlToken[] = [];
   for (let depth = 1; depth > 0; ) {
     const token = yield;
-    depth += depthOf(token);
+    depth = isMark(token, ';') ? 0 : depth + depthOf(token);
     if (depth === 0 || (depth === 1 && isMark(token, ','))) {
-      values.push(readValue(value));
+      values.push(value);
       value = [];
     } else {
       value.push(token);
@@ -151,14 +163,19 @@ function* row(): Parser<readonly (string | null)[]> {
 function readValue(tokens: readonly SqlToken[]): string | null {
   const texts = tokens.filter(({ kind }) => kind === 'text' || kind === 'name').map(({ text }) => text);
   const [first] = tokens;
-  if (texts.length > 0) return /^x$/i.test(first?.text ?? '') ? fromHex(texts.join('')) : texts.join('');
-  const plain = tokens.map(({ text }) => text).join(' ');
+  if (texts.length > 0)
+    return first?.kind === 'word' && /^x$/i.test(first.text) ? fromHex(texts.join('')) : texts.join('');
+  const plain = tokens
+    .map(({ text }) => text)
+    .join(' ')
+    .replace(/^_\w+ /, '');
   if (/^null$/i.test(plain)) return null;
   return /^0x(?:[0-9a-f]{2})+$/i.test(plain) ? fromHex(plain.slice(2)) : plain;
 }
 
 function fromHex(digits: string): string {
-  return Buffer.from(digits, 'hex').toString();
+  const bytes = Buffer.from(digits, 'hex');
+  return isUtf8(bytes) ? bytes.toString() : decodeWindows1252(bytes);
 }
 
 function* restOf(first: SqlToken): Parser<void> {

@@ -1,5 +1,10 @@
 /** Splits SQL into tokens as it arrives. */
 
+import { CodedError } from '../../../base/errors.ts';
+import { MIB } from '../../../base/limits.ts';
+
+const maxTokenChars = 128 * MIB;
+
 export type SqlToken =
   | { readonly kind: 'word'; readonly text: string }
   /** In backticks or double quotes. Double quotes may also hold a text. */
@@ -18,6 +23,8 @@ export class SqlTokenizer {
   readonly #take: (token: SqlToken) => void;
   #text = '';
   #at = 0;
+  /** The line in which the current token begins. */
+  line = 1;
   /** Length at which an incomplete token is tried again. */
   #enough = 0;
 
@@ -28,12 +35,17 @@ export class SqlTokenizer {
   push(part: string): void {
     this.#text = this.#text.slice(this.#at) + part;
     this.#at = 0;
+    if (this.#text.length > maxTokenChars)
+      throw new CodedError('USAGE', `line ${this.line} of the dump has a value of more than 128 MiB`);
     if (this.#text.length >= this.#enough) this.#cut(false);
   }
 
-  /** Drops an incomplete token. */
-  end(): void {
+  /** False if the last token is incomplete. */
+  end(): boolean {
+    // Ends a comment without beginning a line.
+    this.push('\r');
     this.#cut(true);
+    return this.#at === this.#text.length;
   }
 
   #cut(isEnd: boolean): void {
@@ -49,6 +61,7 @@ export class SqlTokenizer {
         return;
       }
       if (token !== null) this.#take(token);
+      for (let at = begun; at < this.#at; at++) if (this.#text.charCodeAt(at) === 0x0a) this.line += 1;
     }
   }
 

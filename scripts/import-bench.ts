@@ -1,0 +1,98 @@
+/** Measures `conclave import` with a generated export and a cluster of its own. Reads /proc, so it needs Linux. */
+import '../src/cli/program/require-node.ts';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
+import { CodedError } from '../src/base/errors.ts';
+import type { Program } from '../src/cli/program/arguments.ts';
+import { inColumns } from '../src/cli/program/columns.ts';
+import { programArguments } from '../test/harness/built-programs.ts';
+import type { RealCluster } from '../test/harness/real-cluster.ts';
+import { cpuTimeMs } from './support/cpu-time.ts';
+import { generatedExports } from './support/generated-exports.ts';
+import { readCommandLine, runToEnd, withCluster } from './support/program.ts';
+
+const program: Program = {
+  command: 'node --import tsx scripts/import-bench.ts',
+  summary: 'Imports a tenth of the messages, then all of them, each twice, and shows time and peak memory.',
+  flags: [
+    { name: 'messages', value: 'M', help: 'in conversations of 50 (default 1,000,000)' },
+    { name: 'format', value: 'slack|sql', help: 'of the export (default slack)' },
+    { name: 'nodes', value: 'N', help: 'of the cluster (default 1)' },
+  ],
+};
+
+const { messages, generate, nodes } = readCommandLine(program, (args) => {
+  const generate = generatedExports.get(args.text('format') ?? 'slack');
+  if (generate === undefined) throw new CodedError('USAGE', '--format must be slack or sql');
+  return {
+    generate,
+    messages: args.integer('messages', 1_000, 10_000_000) ?? 1_000_000,
+    nodes: args.integer('nodes', 1, 5) ?? 1,
+  };
+});
+
+await runToEnd(async () => {
+  const rows: string[][] = [];
+  for (const count of [Math.floor(messages / 10), messages]) {
+    rows.push(
+      ...(await withCluster(
+        { label: 'import', nodes, logLevel: 'warn' },
+        (cluster) => measure(cluster, count),
+        () => false,
+      )),
+    );
+  }
+  console.log(
+    inColumns(
+      ['messages', 'run', 'seconds', 'µs each', 'CPU µs: command', 'node', 'peak MB: command', 'node'],
+      rows,
+    ),
+  );
+  return 0;
+});
+
+async function measure(cluster: RealCluster, count: number): Promise<string[][]> {
+  for (const [name, content] of generate(count)) {
+    const path = join(cluster.root, 'export', name);
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, content);
+  }
+  return [await importOnce(cluster, count, 'first'), await importOnce(cluster, count, 'repeated')];
+}
+
+async function importOnce(cluster: RealCluster, count: number, run: 'first' | 'repeated'): Promise<string[]> {
+  const node = cluster.process(1).pid;
+  const [startedMs, nodeBeforeMs] = [performance.now(), (await cpuTimeMs(node)) ?? 0];
+  const words = [...programArguments('admin'), 'import', 'export', '--json', '--config', cluster.configPath];
+  const child = spawn(process.execPath, words, { cwd: cluster.root, stdio: ['ignore', 'pipe', 'inherit'] });
+  const ended = Promise.all([text(child.stdout), once(child, 'exit')]);
+  let [commandMb, commandMs] = [0, 0];
+  while (child.pid !== undefined && (child.exitCode ?? child.signalCode) === null) {
+    commandMb = Math.max(commandMb, await peakMb(child.pid));
+    commandMs = (await cpuTimeMs(child.pid)) ?? commandMs;
+    await delay(50);
+  }
+  const elapsedMs = performance.now() - startedMs;
+  const [output, [code]] = await ended;
+  const isComplete =
+    code === 0 && JSON.parse(output)[run === 'first' ? 'accepted' : 'present'].message === count;
+  if (!isComplete) throw new Error(`the import ended with ${code}: ${output.slice(0, 1_000)}`);
+  const each = [elapsedMs, commandMs, ((await cpuTimeMs(node)) ?? 0) - nodeBeforeMs].map(
+    (ms) => (1_000 * ms) / count,
+  );
+  return [
+    String(count),
+    run,
+    ...[elapsedMs / 1_000, ...each, commandMb, await peakMb(node)].map((value) => value.toFixed(0)),
+  ];
+}
+
+/** The highest resident size so far; 0 once the process has ended. */
+async function peakMb(pid: number): Promise<number> {
+  const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
+  return (Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0) * 1_024) / 1e6;
+}

@@ -1,0 +1,60 @@
+/** Large exports for measurements: 1,000 people, and conversations of 50 messages that interleave in time. Every tenth is a channel. */
+
+type Files = Iterable<readonly [path: string, content: string | Iterable<string>]>;
+
+const people = Array.from({ length: 1_000 }, (_, number) => `person${number}`);
+const messagesEach = 50;
+
+function* conversations(messages: number) {
+  const count = Math.ceil(messages / messagesEach);
+  for (let number = 0; number < count; number++) {
+    const isChannel = number % 10 === 0;
+    const step = 1 + Math.floor(number / people.length);
+    const members = Array.from(
+      { length: isChannel ? 10 : 2 },
+      (_, at) => people[(number + at * step) % people.length],
+    );
+    const posts = Array.from(
+      { length: Math.min(messagesEach, messages - number * messagesEach) },
+      (_, at) => ({
+        user: members[at % members.length],
+        ts: `${1_600_000_000 + at * count + number}.000100`,
+        text: `Message ${at} of conversation ${number}, which is about as long as what people write to each other.`,
+      }),
+    );
+    yield { id: `c${number}`, isChannel, members, posts };
+  }
+}
+
+/** Of 50 messages, five are replies in a thread and two have a reaction. */
+function* slack(messages: number): Files {
+  const [channels, directs]: [object[], object[]] = [[], []];
+  for (const { id, isChannel, members, posts } of conversations(messages)) {
+    (isChannel ? channels : directs).push({ id, name: id, members });
+    const day = posts.map((post, at) => ({
+      ...post,
+      thread_ts: at % 10 === 9 ? posts[0]?.ts : undefined,
+      reactions: at % 25 === 0 ? [{ name: '+1', users: members.slice(0, 2) }] : undefined,
+    }));
+    yield [`${id}/2020-09-13.json`, JSON.stringify(day, null, 4)];
+  }
+  yield ['users.json', JSON.stringify(people.map((name) => ({ id: name, name })))];
+  yield ['channels.json', JSON.stringify(channels)];
+  yield ['dms.json', JSON.stringify(directs)];
+}
+
+function* statements(messages: number): Iterable<string> {
+  yield `INSERT INTO users (name) VALUES ${people.map((name) => `('${name}')`)};\n`;
+  for (const { id, isChannel, members, posts } of conversations(messages)) {
+    if (isChannel) yield `INSERT INTO groupchat (name) VALUES ('${id}');\n`;
+    const to = (user: string | undefined): string =>
+      isChannel ? `'${id}',NULL` : `NULL,'${members.find((other) => other !== user)}'`;
+    const rows = posts.map(({ user, ts, text }) => `('${user}',${to(user)},'${text}',${ts})`);
+    yield `INSERT INTO messages (sender, room, receiver, text, time) VALUES ${rows};\n`;
+  }
+}
+
+export const generatedExports = new Map<string, (messages: number) => Files>([
+  ['slack', slack],
+  ['sql', (messages) => [['dump.sql', statements(messages)]]],
+]);

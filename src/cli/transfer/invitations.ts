@@ -1,0 +1,56 @@
+/** Gives each imported person without a password a link that sets one. */
+import { existsSync } from 'node:fs';
+import { Readable } from 'node:stream';
+import { limits } from '../../base/limits.ts';
+import { lifetimeOf, newCode, pageLinks } from '../cluster/codes.ts';
+import type { Arguments } from '../program/arguments.ts';
+import { writeWhole } from '../program/write-whole.ts';
+import { RecordQueue } from './record-queue.ts';
+import type { Report } from './report.ts';
+import type { Target } from './target.ts';
+import type { PlannedAccount } from './writer/people.ts';
+
+export class Invitations {
+  readonly #args: Arguments;
+  readonly #lifetimeMs: number;
+
+  /** Throws CodedError USAGE. */
+  constructor(args: Arguments) {
+    this.#args = args;
+    this.#lifetimeMs = lifetimeOf(args.text('expires'), limits.resetMs) ?? limits.resetMs;
+  }
+
+  /** Resolves to the file with the links. It is written first: a code that nobody has would keep a repetition from making another. */
+  async create(accounts: readonly PlannedAccount[], target: Target, report: Report): Promise<string> {
+    const invited = accounts.map((account) => ({ ...account, ...newCode() }));
+    const linkTo = pageLinks(this.#args, 'reset');
+    const file = freePath(this.#args.text('invitations') ?? 'invitations.csv');
+    const rows = invited.map(({ name, email, code }) => `${name},${csvCell(email ?? '')},${linkTo(code)}\n`);
+    await writeWhole(file, Readable.from(['name,email,link\n', ...rows]));
+    const queue = new RecordQueue(target);
+    for (const { id, name, codeHash } of invited) {
+      await queue.add(
+        { kind: 'invitation', account: id, codeHash, lifetimeMs: this.#lifetimeMs },
+        (outcome) => {
+          if (outcome.kind === 'done') report.accept('invitation');
+          else report.refuse(`invitation of ${name}`, outcome.text);
+        },
+      );
+    }
+    await queue.flush();
+    return file;
+  }
+}
+
+/** The links of an earlier import are still valid. */
+function freePath(wanted: string): string {
+  let path = wanted;
+  for (let number = 2; existsSync(path); number++) path = wanted.replace(/(?:\.\w+)?$/, `-${number}$&`);
+  return path;
+}
+
+/** A spreadsheet would run a cell that begins like a formula. */
+function csvCell(text: string): string {
+  const inert = text.replace(/^[=+@-]/, "'$&");
+  return /[",;]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
+}
