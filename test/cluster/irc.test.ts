@@ -1,6 +1,7 @@
 /** Bots on the client library of The Lounge, against real nodes. */
 import { Client, type MessageEvent } from 'irc-framework';
 import t from 'tap';
+import { connect } from '../../src/client/index.ts';
 import { IrcClient, textsOf } from '../gateway/irc/support/irc-client.ts';
 import { LineClient } from '../harness/line-client.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
@@ -120,3 +121,28 @@ t.test(
     phone.lines.close();
   },
 );
+
+t.test('irc: a file is a link to the node of its reader', async (t) => {
+  const { id, host, httpPort } = cluster.node((await cluster.leader()).id);
+  const reader = await Bot.start('dee', id, ['#lobby']);
+  const web = connect({ nodes: [{ host, port: httpPort }] });
+  t.teardown(() => web.close());
+  await web.login('bob', 'pw');
+  await web.sendFile('#lobby', { name: 'a.txt', type: '', bytes: 2, read: async () => Buffer.from('hi') });
+  const { message } = await until('the file arrives', stepMs, () => reader.messages[0]);
+  t.equal(
+    message.replace(/\d+$/, 'ID'),
+    `sent a file: a.txt (2 B) http://${host}:${httpPort}/api/v1/files/ID`,
+  );
+});
+
+t.test('irc: a leader that is left alone says so, and refuses messages', async (t) => {
+  for (const bot of bots) bot.stop();
+  const { id: leader } = await cluster.leader();
+  const ann = await IrcClient.open(portOf(leader));
+  t.teardown(() => ann.lines.close());
+  await ann.logIn('ann', 'standard-replies draft/chathistory');
+  for (const id of cluster.runningIds) if (id !== leader) await cluster.end(id);
+  await ann.until(/^NOTICE ann :This node cannot reach a majority/);
+  t.match(await ann.ask('PRIVMSG #team :x'), [/^FAIL PRIVMSG UNAVAILABLE /]);
+});

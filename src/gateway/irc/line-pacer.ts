@@ -3,7 +3,9 @@ import type { Clock } from '../../base/clock.ts';
 /** A client may send the lines of this time at once. */
 const burstMs = 4_000;
 /** Lines after which other connections get their turn, also without a limit. */
-const turnLines = 64;
+const turnLines = 16;
+/** Lines of a long reply that count as one line of the client. */
+const replyLinesPerLine = 25;
 
 /** Delays the lines of a flooding client. While a line waits, the connection reads only a bounded number ahead. */
 export class LinePacer {
@@ -17,6 +19,11 @@ export class LinePacer {
   constructor(clock: Clock, linesPerSecond: number) {
     this.#clock = clock;
     this.#lineMs = linesPerSecond === 0 ? 0 : 1_000 / linesPerSecond;
+  }
+
+  /** Counts a long reply, at most as a whole burst. */
+  charge(replyLines: number): void {
+    this.#dueMs += Math.min(burstMs, Math.floor(replyLines / replyLinesPerLine) * this.#lineMs);
   }
 
   /** Resolves when the next line may run. */

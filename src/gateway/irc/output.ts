@@ -23,6 +23,8 @@ export class Output {
   readonly transport: LineTransport;
   /** The first parameter of numerics. */
   nick = '*';
+  /** Lines that the running command has replied. */
+  replyLines = 0;
   readonly #serverName: string;
   readonly #clock: Clock;
   #response: LabelledResponse | null = null;
@@ -75,6 +77,7 @@ export class Output {
 
   /** Writes lines that answer the running command. */
   reply(...lines: readonly Outgoing[]): void {
+    this.replyLines += lines.length;
     const response = this.#response;
     if (response === null) this.push(...lines);
     else for (const line of lines) this.#respond(response, line);
@@ -130,6 +133,7 @@ export class Output {
   }
 
   beginResponse(label: string | undefined): void {
+    this.replyLines = 0;
     const isLabelled = label !== undefined && label !== '' && this.has('labeled-response');
     this.#response = isLabelled ? { label } : null;
   }

@@ -105,6 +105,7 @@ export class IrcSession implements LineSession {
       client.disconnect(client.quitReason);
     }
     output.endResponse();
+    this.#pacer.charge(output.replyLines);
     if (client.handshake !== null && !client.isClosed) await this.#welcome(client.handshake);
   }
 

@@ -190,7 +190,10 @@ t.test('irc: a flood gets its burst and then the allowed rate', async (t) => {
   t.equal(admitted, 40);
   await clock.advance(3_000);
   t.equal(admitted, 70);
+  pacer.charge(250);
   await clock.advance(3_000);
+  t.equal(admitted, 90, 'a long reply counts');
+  await clock.advance(1_000);
   await flood;
 });
 
