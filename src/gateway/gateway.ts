@@ -89,8 +89,9 @@ export class Gateway {
     this.#http = this.#buildHttp();
   }
 
-  /** Whether clients may be connected to another node, as far as this node knows. */
+  /** Whether clients may be connected to that node, as far as this node knows. */
   mayHaveReaders(node: number): boolean {
+    if (node === this.#options.node) return this.#edge.delivery.hub.subscribers > 0;
     return this.#edge.delivery.presence.mayBeOn(node);
   }
 
