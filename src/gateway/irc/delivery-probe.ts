@@ -13,9 +13,11 @@ export const firstPingMs = 1_000;
 const pauseMs = { least: 50, perConnection: 2, most: 1_000 };
 /** irssi's flood protection sends a typed line only 2.2 to 2.7 s after the previous line, also if that was a PONG. */
 export const throttledPauseMs = 3_000;
-/** Two late answers in a row have waited in a send queue, such as ZNC's, where PONGs displace what the user types. */
+/** A late answer may have waited in a send queue, such as ZNC's, where PONGs displace what the user types. */
 const lateAnswerMs = 900;
-export const queuedPauseMs = 5_000;
+export const queuedPauseMs = 10_000;
+/** Two late answers within this time prove the queue, and the long pause then stays for as long. */
+const queueMemoryMs = 300_000;
 
 export class DeliveryProbe {
   /** The client delays its commands after each PONG. */
@@ -25,7 +27,8 @@ export class DeliveryProbe {
   readonly #device: Device;
   #written = 0;
   #confirmed = 0;
-  #lateAnswers = 0;
+  #lastLateMs = Number.NEGATIVE_INFINITY;
+  #queuedUntilMs = 0;
   #ping: { readonly index: number; readonly sentMs: number } | null = null;
   /** Null before the first answer. */
   #nextPingMs: number | null = null;
@@ -75,8 +78,11 @@ export class DeliveryProbe {
   }
 
   #pauseAfter(answerMs: number): number {
-    if (this.#lateAnswers < 2) this.#lateAnswers = answerMs > lateAnswerMs ? this.#lateAnswers + 1 : 0;
-    if (this.#lateAnswers === 2) return queuedPauseMs;
+    const nowMs = this.#network.clock.monotonicMs();
+    const isLate = answerMs > lateAnswerMs;
+    if (isLate && nowMs - this.#lastLateMs < queueMemoryMs) this.#queuedUntilMs = nowMs + queueMemoryMs;
+    if (isLate) this.#lastLateMs = nowMs;
+    if (isLate || nowMs < this.#queuedUntilMs) return queuedPauseMs;
     if (this.isThrottled) return throttledPauseMs;
     const sharedMs = pauseMs.perConnection * this.#network.devices.connections;
     return Math.min(Math.max(pauseMs.least, sharedMs), pauseMs.most);

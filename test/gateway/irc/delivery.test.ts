@@ -123,7 +123,7 @@ for (const { client, first, mode, answerMs, pauseMs } of [
     await ann.ask(...mode, 'PRIVMSG ann :1');
     await clock.advance(firstPingMs + answerMs);
     await pong(ann);
-    await clock.advance(throttledPauseMs);
+    await clock.advance(queuedPauseMs);
     const ping = (await ann.ask('PRIVMSG ann :2')).find(isPing) ?? '';
     await clock.advance(answerMs);
     await ann.ask(ping.replace('PING', 'PONG'));
