@@ -9,7 +9,7 @@ import { build } from 'esbuild';
 import type { connect } from '../../src/client/index.ts';
 import { checkout, programArguments } from '../harness/built-programs.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
-import { released, releases } from './released.ts';
+import { released, releasedConfig, releases } from './released.ts';
 
 const format = Number(process.argv[2]);
 const commit = new Map(Object.entries(releases)).get(String(format));
@@ -38,7 +38,7 @@ function run(program: string, ...args: readonly string[]): void {
   if (status !== 0) throw new Error(`${program} ended with ${status}`);
 }
 
-const cluster = await RealCluster.prepare({ nodes: 1, label: `format-${format}` });
+const cluster = await RealCluster.prepare({ nodes: 1, label: `format-${format}`, config: releasedConfig });
 try {
   const client = join(cluster.root, 'client.js');
   await buildClient(client);

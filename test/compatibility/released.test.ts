@@ -8,7 +8,7 @@ import { type Client, connect } from '../../src/client/index.ts';
 import { runAdmin } from '../cluster/support/admin.ts';
 import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
-import { released, releases } from './released.ts';
+import { released, releasedConfig, releases } from './released.ts';
 
 t.setTimeout(fileTimeoutMs);
 
@@ -55,7 +55,7 @@ for (const [format, commit] of Object.entries(releases)) {
 
   const update = `format ${format}: its nodes are updated one after the other while somebody writes`;
   t.test(update, { skip: lacksHistory }, async (t) => {
-    const cluster = await RealCluster.prepare({ label: 'update' });
+    const cluster = await RealCluster.prepare({ label: 'update', config: releasedConfig });
     t.teardown(() => cluster.dispose({ keep: !t.passing() }));
     const ids = cluster.nodes.map(({ id }) => id);
     for (const id of ids) {

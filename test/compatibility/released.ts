@@ -17,6 +17,9 @@ export interface Released {
 /** The commit of each released data format. */
 export const releases = { 2: '2c923fe', 3: '3ba1ba9', 4: '5804d6b' } as const;
 
+/** Leaves out the keys of the harness that released versions refuse. */
+export const releasedConfig = { previews: undefined };
+
 /** Within the checkout, so that its packages are found. Null without the history, as in a shallow clone. */
 export async function released(commit: string): Promise<Released | null> {
   const root = join(checkout, 'node_modules', '.cache', 'conclave', `released-${commit}`);
