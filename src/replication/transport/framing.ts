@@ -1,96 +1,94 @@
 /**
  * Records on an authenticated connection: length, truncated HMAC over record number and payload, payload. Both sides count the number, so
  * records that are repeated, missing, reordered or altered are detected. A record holds all frames of one run of the event loop.
+ *
+ * Without a key, records have no HMAC: the connection itself protects them (`channel-binding.ts`).
  */
 import { createHmac } from 'node:crypto';
 import { MIB } from '../../base/limits.ts';
 
-export const macBytes = 16;
-const headBytes = 4 + macBytes;
+const macBytes = 16;
+const lengthBytes = 4;
 /** Maximum size of a record. */
 export const recordBytes = 8 * MIB;
 
 /** Why a record was rejected. */
 export type FrameFault = 'length' | 'mac';
 
-function mac(key: Uint8Array, number: number, payload: readonly Uint8Array[]): Buffer {
+function mac(key: Uint8Array, number: number, payload: Uint8Array): Buffer {
   const counter = Buffer.allocUnsafe(8);
   counter.writeBigUInt64BE(BigInt(number));
-  const hmac = createHmac('sha256', key).update(counter);
-  for (const part of payload) hmac.update(part);
-  return hmac.digest().subarray(0, macBytes);
+  return createHmac('sha256', key).update(counter).update(payload).digest().subarray(0, macBytes);
+}
+
+function headBytesWith(key: Uint8Array | null): number {
+  return key === null ? lengthBytes : lengthBytes + macBytes;
 }
 
 export class RecordSealer {
-  readonly #key: Uint8Array;
+  readonly #key: Uint8Array | null;
   #number = 0;
 
-  constructor(key: Uint8Array) {
+  constructor(key: Uint8Array | null) {
     this.#key = key;
   }
 
-  /** Returns the record as buffers to write in order. The frames must fit into `recordBytes`. */
-  seal(frames: readonly Uint8Array[]): Uint8Array[] {
-    const parts: Uint8Array[] = [];
-    let payloadBytes = 0;
+  /** The frames must fit into `recordBytes`. */
+  seal(frames: readonly Uint8Array[]): Buffer {
+    const headBytes = headBytesWith(this.#key);
+    const payloadBytes = frames.reduce((sum, frame) => sum + lengthBytes + frame.length, 0);
+    const record = Buffer.allocUnsafe(headBytes + payloadBytes);
+    record.writeUInt32BE(payloadBytes);
+    let at = headBytes;
     for (const frame of frames) {
-      const length = Buffer.allocUnsafe(4);
-      length.writeUInt32BE(frame.length);
-      parts.push(length, frame);
-      payloadBytes += 4 + frame.length;
+      at = record.writeUInt32BE(frame.length, at);
+      record.set(frame, at);
+      at += frame.length;
     }
-    const head = Buffer.allocUnsafe(4);
-    head.writeUInt32BE(payloadBytes);
-    const seal = mac(this.#key, this.#number, parts);
-    this.#number += 1;
-    return [head, seal, ...parts];
+    if (this.#key !== null)
+      record.set(mac(this.#key, this.#number++, record.subarray(headBytes)), lengthBytes);
+    return record;
   }
 }
 
 /** Splits a byte stream into verified frames. After a fault, the connection must be closed. */
 export class RecordOpener {
-  readonly #key: Uint8Array;
+  readonly #key: Uint8Array | null;
   #number = 0;
-  #pieces: Uint8Array[] = [];
-  #held = 0;
+  /** The beginning of the next record. */
+  #pieces: Buffer[] = [];
+  /** Bytes that must arrive before `#pieces` are worth joining. */
+  #missingBytes = 0;
 
-  constructor(key: Uint8Array) {
+  constructor(key: Uint8Array | null) {
     this.#key = key;
   }
 
-  take(piece: Uint8Array, onFrame: (frame: Uint8Array) => void): FrameFault | null {
+  take(piece: Buffer, onFrame: (frame: Uint8Array) => void): FrameFault | null {
     this.#pieces.push(piece);
-    this.#held += piece.length;
-    while (this.#held >= headBytes) {
-      const payloadBytes = this.#peekLength();
-      if (payloadBytes < 4 || payloadBytes > recordBytes) return 'length';
-      if (this.#held < headBytes + payloadBytes) return null;
-      const record = this.#cut(headBytes + payloadBytes);
-      const payload = record.subarray(headBytes);
-      const seal = mac(this.#key, this.#number, [payload]);
-      if (!seal.equals(record.subarray(4, headBytes))) return 'mac';
-      this.#number += 1;
+    this.#missingBytes -= piece.length;
+    if (this.#missingBytes > 0) return null;
+    const bytes = this.#pieces.length === 1 ? piece : Buffer.concat(this.#pieces);
+    const headBytes = headBytesWith(this.#key);
+    let at = 0;
+    while (at + headBytes <= bytes.length) {
+      const payloadBytes = bytes.readUInt32BE(at);
+      if (payloadBytes < lengthBytes || payloadBytes > recordBytes) return 'length';
+      const end = at + headBytes + payloadBytes;
+      this.#missingBytes = end - bytes.length;
+      if (this.#missingBytes > 0) break;
+      const payload = bytes.subarray(at + headBytes, end);
+      if (!this.#isAuthentic(payload, bytes, at + lengthBytes)) return 'mac';
       if (!split(payload, onFrame)) return 'length';
+      at = end;
     }
+    this.#pieces = at === bytes.length ? [] : [bytes.subarray(at)];
     return null;
   }
 
-  #peekLength(): number {
-    const [first] = this.#pieces;
-    if (first !== undefined && first.length >= 4) {
-      return new DataView(first.buffer, first.byteOffset, 4).getUint32(0);
-    }
-    this.#pieces = [Buffer.concat(this.#pieces)];
-    return this.#peekLength();
-  }
-
-  #cut(bytes: number): Buffer {
-    const [first] = this.#pieces;
-    const whole = this.#pieces.length === 1 && first !== undefined ? first : Buffer.concat(this.#pieces);
-    const rest = whole.subarray(bytes);
-    this.#pieces = rest.length > 0 ? [rest] : [];
-    this.#held = rest.length;
-    return Buffer.from(whole.buffer, whole.byteOffset, bytes);
+  #isAuthentic(payload: Buffer, bytes: Buffer, macAt: number): boolean {
+    if (this.#key === null) return true;
+    return mac(this.#key, this.#number++, payload).equals(bytes.subarray(macAt, macAt + macBytes));
   }
 }
 

@@ -27,6 +27,8 @@ const helloSchema = Type.Object(
     /** Id of the link: the same for both lanes. */
     link: Type.String({ pattern: '^[0-9a-f]{16}$' }),
     nonce: Type.String({ pattern: '^[0-9a-f]{32}$' }),
+    /** See `channelOf`. If both hellos name the same one, the proofs cover the connection itself, and records need no HMAC. */
+    channel: Type.Optional(Type.String({ maxLength: 64 })),
   },
   // Later versions may add fields. The proofs cover them, too.
   { additionalProperties: true },

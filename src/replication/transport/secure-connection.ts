@@ -1,6 +1,7 @@
 /** One authenticated connection between two nodes: the handshake, then frames in both directions. */
 import type { Socket } from 'node:net';
 import { describeRange, spokenVersion } from '../formats/versions.ts';
+import { channelOf } from './channel-binding.ts';
 import { type FrameFault, RecordOpener, RecordSealer, recordBytes } from './framing.ts';
 import {
   decodeHello,
@@ -128,6 +129,11 @@ async function readHello(reader: HandshakeReader): Promise<{ hello: Hello; bytes
   return { hello, bytes };
 }
 
+function withChannel(hello: Hello, socket: Socket): Hello {
+  const channel = channelOf(socket);
+  return channel === null ? hello : { ...hello, channel };
+}
+
 function check(theirs: Hello, ours: Hello, options: HandshakeOptions): void {
   if (spokenVersion(versionsIn(ours), versionsIn(theirs)) === null) {
     const detail = `it speaks ${describeRange(versionsIn(theirs))}, this node ${describeRange(versionsIn(ours))}`;
@@ -143,7 +149,7 @@ function check(theirs: Hello, ours: Hello, options: HandshakeOptions): void {
 /** Resolves with a mutually authenticated connection, or closes the socket and rejects with `HandshakeError`. */
 export async function dialerHandshake(socket: Socket, options: HandshakeOptions): Promise<SecureConnection> {
   return guarded(socket, options, async (reader) => {
-    const ours = options.hello(null);
+    const ours = withChannel(options.hello(null), socket);
     const oursBytes = encodeHello(ours);
     socket.write(withLength(oursBytes));
     const { hello: theirs, bytes } = await readHello(reader);
@@ -153,7 +159,7 @@ export async function dialerHandshake(socket: Socket, options: HandshakeOptions)
     // Also sent if the keys differ, so that the acceptor can tell, too. It reveals nothing.
     socket.write(secrets.dialerProof);
     if (!sameProof(secrets.acceptorProof, proof)) throw new HandshakeError('wrong-key', theirs.node);
-    return { theirs, secrets, dialed: true };
+    return { ours, theirs, secrets, dialed: true };
   });
 }
 
@@ -163,7 +169,7 @@ export async function acceptorHandshake(
 ): Promise<SecureConnection> {
   return guarded(socket, options, async (reader) => {
     const { hello: theirs, bytes } = await readHello(reader);
-    const ours = options.hello(theirs);
+    const ours = withChannel(options.hello(theirs), socket);
     const oursBytes = encodeHello(ours);
     // Sent without a proof, so that the dialer can report the incompatible versions, too.
     if (spokenVersion(versionsIn(ours), versionsIn(theirs)) === null) socket.write(withLength(oursBytes));
@@ -172,11 +178,12 @@ export async function acceptorHandshake(
     socket.write(Buffer.concat([withLength(oursBytes), secrets.acceptorProof]));
     const proof = await reader.read(proofBytes);
     if (!sameProof(secrets.dialerProof, proof)) throw new HandshakeError('wrong-key', theirs.node);
-    return { theirs, secrets, dialed: false };
+    return { ours, theirs, secrets, dialed: false };
   });
 }
 
 interface Proven {
+  readonly ours: Hello;
   readonly theirs: Hello;
   readonly secrets: Secrets;
   readonly dialed: boolean;
@@ -214,11 +221,14 @@ export class SecureConnection {
   #early: Buffer;
 
   constructor(socket: Socket, proven: Proven, early: Buffer) {
-    const { secrets, dialed } = proven;
-    this.peer = proven.theirs;
+    const { ours, theirs, secrets, dialed } = proven;
+    const { toAcceptor, toDialer } = secrets;
+    const [sending, receiving] = dialed ? [toAcceptor, toDialer] : [toDialer, toAcceptor];
+    const isBound = ours.channel !== undefined && ours.channel === theirs.channel;
+    this.peer = theirs;
     this.#socket = socket;
-    this.#sealer = new RecordSealer(dialed ? secrets.toAcceptor : secrets.toDialer);
-    this.#opener = new RecordOpener(dialed ? secrets.toDialer : secrets.toAcceptor);
+    this.#sealer = new RecordSealer(isBound ? null : sending);
+    this.#opener = new RecordOpener(isBound ? null : receiving);
     this.#early = early;
   }
 
@@ -310,9 +320,6 @@ export class SecureConnection {
     const frames = this.#waiting;
     this.#waiting = [];
     this.#waitingBytes = 0;
-    if (this.#socket.destroyed) return;
-    this.#socket.cork();
-    for (const part of this.#sealer.seal(frames)) this.#socket.write(part);
-    this.#socket.uncork();
+    if (!this.#socket.destroyed) this.#socket.write(this.#sealer.seal(frames));
   }
 }

@@ -355,7 +355,7 @@ t.test('transport: the error for a port in use names the port', async (t) => {
 
 t.test('framing: repeated, altered and oversized records are refused', async (t) => {
   const sealed = (frames: string[], sealer = new RecordSealer(key)): Buffer =>
-    Buffer.concat(sealer.seal(frames.map((text) => Buffer.from(text))));
+    sealer.seal(frames.map((text) => Buffer.from(text)));
   const open = (bytes: Buffer, pieceBytes = bytes.length): { fault: string | null; frames: string[] } => {
     const opener = new RecordOpener(key);
     const frames: string[] = [];
