@@ -7,7 +7,7 @@
 export function fingerprintTexts(...texts: readonly string[]): number {
   const lanes = new Lanes();
   for (const text of texts) {
-    for (let at = 0; at < text.length; at++) lanes.mix(text.charCodeAt(at));
+    lanes.mixText(text);
     lanes.mix(0x10000);
   }
   return lanes.finish();
@@ -18,7 +18,7 @@ export function fingerprintRow(before: number, key: string, value: Uint8Array): 
   const lanes = new Lanes();
   lanes.mix(before >>> 0);
   lanes.mix(Math.floor(before / 2 ** 32));
-  for (let at = 0; at < key.length; at++) lanes.mix(key.charCodeAt(at));
+  lanes.mixText(key);
   lanes.mix(0x10000);
   for (const byte of value) lanes.mix(byte);
   return lanes.finish();
@@ -33,10 +33,21 @@ class Lanes {
   #high = 0x6c078965;
 
   mix(unit: number): void {
-    this.#low = Math.imul(this.#low ^ unit, 0x85ebca6b);
-    this.#low ^= this.#low >>> 15;
-    this.#high = Math.imul(this.#high ^ unit, 0xc2b2ae35);
-    this.#high ^= this.#high >>> 13;
+    this.#low = mixLow(this.#low, unit);
+    this.#high = mixHigh(this.#high, unit);
+  }
+
+  /** Local variables stay in registers, which fields do not. */
+  mixText(text: string): void {
+    let low = this.#low;
+    let high = this.#high;
+    for (let at = 0; at < text.length; at++) {
+      const unit = text.charCodeAt(at);
+      low = mixLow(low, unit);
+      high = mixHigh(high, unit);
+    }
+    this.#low = low;
+    this.#high = high;
   }
 
   /** A non-negative integer of 53 bits. Mixes the upper half of each lane into the other. */
@@ -45,4 +56,14 @@ class Lanes {
     const high = Math.imul(this.#high ^ (this.#low >>> 15), 0x27d4eb2f) >>> 11;
     return high * 2 ** 32 + low;
   }
+}
+
+function mixLow(lane: number, unit: number): number {
+  const product = Math.imul(lane ^ unit, 0x85ebca6b);
+  return product ^ (product >>> 15);
+}
+
+function mixHigh(lane: number, unit: number): number {
+  const product = Math.imul(lane ^ unit, 0xc2b2ae35);
+  return product ^ (product >>> 13);
 }

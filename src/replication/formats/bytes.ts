@@ -35,14 +35,14 @@ export class ByteWriter {
 
   u32(value: number): void {
     const at = this.#reserve(4);
-    this.#buffer.writeUInt32BE(value, at);
+    putU32(this.#buffer, at, value);
   }
 
   /** A non-negative safe integer in 8 bytes. */
   u64(value: number): void {
     const at = this.#reserve(8);
-    this.#buffer.writeUInt32BE(Math.floor(value / TWO_32), at);
-    this.#buffer.writeUInt32BE(value % TWO_32, at + 4);
+    putU32(this.#buffer, at, Math.floor(value / TWO_32));
+    putU32(this.#buffer, at + 4, value >>> 0);
   }
 
   raw(bytes: Uint8Array): void {
@@ -57,17 +57,17 @@ export class ByteWriter {
   }
 
   finish(): Uint8Array {
-    return this.#buffer.subarray(0, this.#at);
+    return this.#at === this.#buffer.length ? this.#buffer : this.#buffer.subarray(0, this.#at);
   }
 }
 
 /** Reads what `ByteWriter` wrote. Throws MalformedError. Blocks are views of the source, not copies. */
 export class ByteReader {
-  readonly #buffer: Buffer;
+  readonly #buffer: Uint8Array;
   #at: number;
 
   constructor(bytes: Uint8Array, at = 0) {
-    this.#buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.#buffer = bytes;
     this.#at = at;
   }
 
@@ -83,16 +83,18 @@ export class ByteReader {
   }
 
   u8(): number {
-    return this.#buffer.readUInt8(this.#take(1));
+    return this.#buffer[this.#take(1)] ?? 0;
   }
 
   u32(): number {
-    return this.#buffer.readUInt32BE(this.#take(4));
+    return getU32(this.#buffer, this.#take(4));
   }
 
   u64(): number {
     const at = this.#take(8);
-    const value = this.#buffer.readUInt32BE(at) * TWO_32 + this.#buffer.readUInt32BE(at + 4);
+    const high = getU32(this.#buffer, at);
+    const low = getU32(this.#buffer, at + 4);
+    const value = high === 0 ? low : high * TWO_32 + low;
     if (!Number.isSafeInteger(value)) throw new MalformedError('a number is too large');
     return value;
   }
@@ -113,4 +115,18 @@ export class ByteReader {
   end(): void {
     if (this.left !== 0) throw new MalformedError('unexpected bytes at the end');
   }
+}
+
+function putU32(bytes: Uint8Array, at: number, value: number): void {
+  if (!(value >= 0 && value < TWO_32)) throw new RangeError(`${value} does not fit into 32 bits`);
+  bytes[at] = value >>> 24;
+  bytes[at + 1] = value >>> 16;
+  bytes[at + 2] = value >>> 8;
+  bytes[at + 3] = value;
+}
+
+function getU32(bytes: Uint8Array, at: number): number {
+  let value = 0;
+  for (let offset = 0; offset < 4; offset++) value = (value << 8) | (bytes[at + offset] ?? 0);
+  return value >>> 0;
 }
