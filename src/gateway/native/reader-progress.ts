@@ -73,7 +73,7 @@ export class Acknowledgements {
       if (sent === undefined || sent.index > index) break;
       reached.set(sent.conversation, Math.max(sent.sequence, reached.get(sent.conversation) ?? 0));
     }
-    if (this.#from > sentMessages / 2) this.#trim();
+    if (2 * this.#from >= this.#sent.length) this.#trim();
     return reached;
   }
 
