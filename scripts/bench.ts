@@ -13,7 +13,9 @@ import type { RealCluster, RealClusterOptions } from '../test/harness/real-clust
 import { compare, comparisonTable } from './support/bench/comparison.ts';
 import { comparisonPicture } from './support/bench/comparison-picture.ts';
 import { conclaveTarget } from './support/bench/conclave-target.ts';
+import { measureCrowd } from './support/bench/crowd.ts';
 import { measureFootprint } from './support/bench/footprint.ts';
+import { measureGrowth } from './support/bench/growth.ts';
 import { findPeer, PeerClusters, peerSystems } from './support/bench/peer-targets.ts';
 import { type BenchPlan, type BenchRow, runBench } from './support/bench/run.ts';
 import { measureScroll } from './support/bench/scroll.ts';
@@ -36,6 +38,12 @@ const program: Program = {
     { name: 'peers', help: 'in turns with etcd and nats-server, where they are installed' },
     { name: 'rounds', value: 'N', help: 'with --peers: measurements of each; the median counts (default 3)' },
     { name: 'picture', value: 'FILE', help: 'with --peers: also write a chart as SVG' },
+    {
+      name: 'people',
+      value: 'P',
+      help: 'instead: P clients in groups of 50 on one node, which is then killed',
+    },
+    { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
     { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
     { name: 'search', value: 'M', help: 'without a cluster: search among M messages' },
@@ -58,6 +66,8 @@ const { numbers, json, mode, picture } = readCommandLine(program, (args) => ({
     scroll: args.integer('scroll', 100, 100_000) ?? 0,
     search: args.integer('search', 1_000, 10_000_000) ?? 0,
     'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
+    people: args.integer('people', 50, 10_000) ?? 0,
+    growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
     rounds: args.integer('rounds', 1, 99) ?? 3,
     seconds: args.integer('seconds', 1, 3_600) ?? 5,
     connections: args.integer('connections', 1, 64) ?? 4,
@@ -76,6 +86,8 @@ function modeOf(args: Arguments): () => Promise<number> {
   const modes = {
     'fan-out': throughputOnly,
     peers: peersOnly,
+    people: peopleOnly,
+    growth: growthOnly,
     idle: idleOnly,
     scroll: scrollOnly,
     search: searchOnly,
@@ -140,6 +152,22 @@ async function peersOnly(): Promise<number> {
   );
   const caption = `${about.valueBytes} bytes each; nodes and load share ${about.cores} cores (${about.cpu}). JetStream does not sync.`;
   if (picture !== undefined) await writeFile(picture, comparisonPicture(systems, caption));
+  return 0;
+}
+
+async function peopleOnly(): Promise<number> {
+  return printFacts(await onCluster((cluster) => measureCrowd(cluster, numbers), { tls: true }));
+}
+
+async function growthOnly(): Promise<number> {
+  const figures = await onCluster((grown) =>
+    onCluster((empty) => measureGrowth({ grown, empty }, numbers.growth, load, planOf([256]))),
+  );
+  return printFacts(figures);
+}
+
+function printFacts(figures: object): number {
+  console.log(json ? JSON.stringify(figures) : formatFacts(figures));
   return 0;
 }
 

@@ -26,18 +26,21 @@ const settleMs = 30_000;
 
 export async function measureFootprint(cluster: RealCluster, seconds: number): Promise<Footprint> {
   const readyMs: number[] = [];
-  for (const { id } of cluster.nodes) {
-    await cluster.end(id, 'SIGTERM');
-    const startedMs = performance.now();
-    await cluster.restart(id);
-    readyMs.push(Math.round(performance.now() - startedMs));
-  }
+  for (const { id } of cluster.nodes) readyMs.push(await restartMs(cluster, id, 'SIGTERM'));
   await delay(settleMs);
   const unused = await measureNodes(cluster, seconds);
   await useOnce(cluster);
   await delay(settleMs);
   const used = await measureNodes(cluster, seconds);
   return { readyMs, unused, used };
+}
+
+/** Ends a node and returns how long its next start takes. */
+export async function restartMs(cluster: RealCluster, id: number, signal: NodeJS.Signals): Promise<number> {
+  await cluster.end(id, signal);
+  const startedMs = performance.now();
+  await cluster.restart(id);
+  return Math.round(performance.now() - startedMs);
 }
 
 /** A registration, a login, a message and a search. */
@@ -80,12 +83,14 @@ async function processesOf(root: number): Promise<readonly number[]> {
   return found;
 }
 
-async function cpuOf(pids: readonly number[]): Promise<number> {
+/** In milliseconds. */
+export async function cpuOf(pids: readonly number[]): Promise<number> {
   const all = await Promise.all(pids.map(cpuTimeMs));
   return all.reduce<number>((sum, ms) => sum + (ms ?? 0), 0);
 }
 
-async function memoryOf(pids: readonly number[]): Promise<number> {
+/** In MiB. */
+export async function memoryOf(pids: readonly number[]): Promise<number> {
   const all = await Promise.all(
     pids.map(async (pid) => {
       const shares = await readFile(`/proc/${pid}/smaps_rollup`, 'utf8').catch(() => '');

@@ -1,0 +1,82 @@
+/** A process with many clients of the library. Answers each order of `crowd.ts` with a report. */
+import { type Client, connect, type ServerAddress } from '../../../src/client/index.ts';
+import { trustKeys } from '../../../src/tls/trust.ts';
+import type { Person } from './population.ts';
+
+export type CrowdOrder =
+  | {
+      readonly kind: 'connect';
+      readonly node: ServerAddress;
+      readonly publicKey: string;
+      readonly people: readonly Person[];
+    }
+  /** One member of each group sends a message a second, until `rest`. */
+  | { readonly kind: 'write'; readonly bytes: number }
+  | { readonly kind: 'rest' }
+  | { readonly kind: 'report' };
+
+export interface CrowdReport {
+  /** Clients by the number of their node; 0 for none. */
+  readonly byNode: Readonly<Record<number, number>>;
+  readonly sent: number;
+  readonly receipts: number;
+  readonly deliveries: number;
+  /** Since the last report: from `send` to the handler of each reader. */
+  readonly latenciesMs: readonly number[];
+}
+
+/** Clients that connect at the same time. */
+const waveClients = 25;
+const writeMs = 1_000;
+
+const clients: Client[] = [];
+const writers = new Map<string, Client>();
+const counts = { sent: 0, receipts: 0, deliveries: 0 };
+const latenciesMs: number[] = [];
+let writing: NodeJS.Timeout | undefined;
+
+process.on('disconnect', () => process.exit(0));
+process.on('message', async (order: CrowdOrder) => {
+  if (order.kind === 'connect') await connectAll(order);
+  if (order.kind === 'write') write(order.bytes);
+  if (order.kind === 'rest') clearInterval(writing);
+  const byNode: Record<number, number> = {};
+  for (const { node } of clients) byNode[node ?? 0] = (byNode[node ?? 0] ?? 0) + 1;
+  process.send?.({ ...counts, byNode, latenciesMs: latenciesMs.splice(0) } satisfies CrowdReport);
+});
+
+async function connectAll({ node, publicKey, people }: CrowdOrder & { kind: 'connect' }): Promise<void> {
+  const trust = trustKeys(publicKey);
+  for (let from = 0; from < people.length; from += waveClients) {
+    const wave = people.slice(from, from + waveClients).map(({ session, group }) => {
+      const client = connect({ nodes: [node], trust, session });
+      client.onMessage(({ text }) => {
+        counts.deliveries++;
+        latenciesMs.push(performance.now() - Number.parseFloat(text));
+      });
+      clients.push(client);
+      writers.set(group, client);
+      return new Promise((resolve) => client.onStatus(({ kind }) => kind === 'resumed' && resolve(null)));
+    });
+    await Promise.all(wave);
+  }
+}
+
+/** A text begins with the time at which it was due, so that delays of this process count as latency. */
+function write(bytes: number): void {
+  const schedule = [...writers].map(([group, client]) => ({
+    group,
+    client,
+    dueMs: performance.now() + Math.random() * writeMs,
+  }));
+  writing = setInterval(() => {
+    const nowMs = performance.now();
+    for (const writer of schedule.filter(({ dueMs }) => dueMs <= nowMs)) {
+      counts.sent++;
+      void writer.client.send(`#${writer.group}`, `${writer.dueMs} `.padEnd(bytes, 'x')).then(({ kind }) => {
+        if (kind === 'receipt') counts.receipts++;
+      });
+      writer.dueMs += writeMs;
+    }
+  }, 5);
+}

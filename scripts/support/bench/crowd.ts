@@ -1,0 +1,141 @@
+/** Many people on one node over TLS: its memory, the time from sender to readers, and their return after the node is killed. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { findProgram } from '../../../src/base/package-files.ts';
+import { keyFiles } from '../../../src/tls/key-directory.ts';
+import { quantile } from '../../../test/harness/drill/outages.ts';
+import type { NodeStatus, RealCluster } from '../../../test/harness/real-cluster.ts';
+import { until } from '../../../test/harness/until.ts';
+import type { CrowdOrder, CrowdReport } from './crowd-child.ts';
+import { cpuOf, memoryOf } from './footprint.ts';
+import { groupMembers, type Person, populate } from './population.ts';
+
+/** Whole groups, so that a sender and its readers share a clock. Each client has two sockets. */
+const peoplePerProcess = 100 * groupMembers;
+const settleMs = 4_000;
+const connectMs = 300_000;
+const recoveryMs = 90_000;
+
+export interface CrowdPlan {
+  readonly people: number;
+  readonly seconds: number;
+  readonly bytes: number;
+}
+
+/** Rounds the people up to whole groups. Rejects unless there are as many deliveries as messages and readers imply. */
+export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
+  const count = Math.ceil(plan.people / groupMembers) * groupMembers;
+  const people = await populate(cluster, { accounts: count, sessions: count, messages: 0, messageBytes: 0 });
+  const { id, term } = await cluster.leader();
+  const { pid } = cluster.process(id);
+  const emptyMib = await memoryOf([pid]);
+  const crowd = new Crowd();
+  try {
+    await crowd.connect(cluster, id, people);
+    await delay(settleMs);
+    const idleKibPerClient = Math.round((1_024 * ((await memoryOf([pid])) - emptyMib)) / count);
+    const { node: idleNodeCpuPercent } = await cpuPercentOver(settleMs, pid, crowd);
+    await crowd.ask({ kind: 'write', bytes: plan.bytes });
+    await delay(settleMs);
+    const chat = await measureChat(crowd, pid, plan.seconds);
+    const leader = await cluster.leader();
+    const electionsBeforeKill = leader.term - term;
+    const failover = await measureFailover(cluster, crowd, leader);
+    return {
+      people: count,
+      writers: count / groupMembers,
+      idleKibPerClient,
+      idleNodeCpuPercent,
+      ...chat,
+      electionsBeforeKill,
+      ...failover,
+    };
+  } finally {
+    crowd.close();
+  }
+}
+
+async function measureChat(crowd: Crowd, pid: number, seconds: number) {
+  await crowd.ask({ kind: 'report' });
+  const startMs = performance.now();
+  const cpu = await cpuPercentOver(1_000 * seconds, pid, crowd);
+  const latenciesMs = (await crowd.ask({ kind: 'report' })).flatMap((report) => report.latenciesMs);
+  return {
+    deliveriesPerSecond: Math.round((1_000 * latenciesMs.length) / (performance.now() - startMs)),
+    p50Ms: Math.round(quantile(latenciesMs, 0.5)),
+    p99Ms: Math.round(quantile(latenciesMs, 0.99)),
+    nodeCpuPercent: cpu.node,
+    loadCpuPercent: cpu.load,
+  };
+}
+
+async function measureFailover(cluster: RealCluster, crowd: Crowd, { id, term }: NodeStatus) {
+  const killedMs = performance.now();
+  await cluster.end(id, 'SIGKILL');
+  await crowd.until('everybody is on another node', ({ byNode }) => !(0 in byNode || id in byNode));
+  const allBackMs = Math.round(performance.now() - killedMs);
+  await crowd.ask({ kind: 'rest' });
+  await crowd.until(
+    'every message has reached its group',
+    ({ sent, receipts, deliveries }) => receipts === sent && deliveries === sent * groupMembers,
+  );
+  const allDeliveredMs = Math.round(performance.now() - killedMs);
+  return { allBackMs, allDeliveredMs, electionsAfterKill: (await cluster.leader()).term - term };
+}
+
+async function cpuPercentOver(durationMs: number, pid: number, crowd: Crowd) {
+  const percentOf = async (pids: readonly number[]): Promise<number> => {
+    const beforeMs = await cpuOf(pids);
+    await delay(durationMs);
+    return Math.round((100 * ((await cpuOf(pids)) - beforeMs)) / durationMs);
+  };
+  const [node, load] = await Promise.all([percentOf([pid]), percentOf(crowd.pids)]);
+  return { node, load };
+}
+
+class Crowd {
+  readonly #children: ChildProcess[] = [];
+
+  get pids(): readonly number[] {
+    return this.#children.flatMap(({ pid }) => pid ?? []);
+  }
+
+  async connect(cluster: RealCluster, id: number, people: readonly Person[]): Promise<void> {
+    const { host, httpPort: port } = cluster.node(id);
+    const publicKey = await readFile(join(cluster.root, 'keys', keyFiles.publicKey), 'utf8');
+    const { path, flags } = findProgram('bench-crowd');
+    for (let from = 0; from < people.length; from += peoplePerProcess) {
+      const child = fork(path, { execArgv: [...flags] });
+      this.#children.push(child);
+      const share = people.slice(from, from + peoplePerProcess);
+      await askChild(child, { kind: 'connect', node: { host, port }, publicKey, people: share });
+    }
+  }
+
+  ask(order: CrowdOrder): Promise<CrowdReport[]> {
+    return Promise.all(this.#children.map((child) => askChild(child, order)));
+  }
+
+  async until(what: string, holds: (report: CrowdReport) => boolean): Promise<void> {
+    await until(what, recoveryMs, async () => (await this.ask({ kind: 'report' })).every(holds));
+  }
+
+  close(): void {
+    for (const child of this.#children) child.kill('SIGKILL');
+  }
+}
+
+async function askChild(child: ChildProcess, order: CrowdOrder): Promise<CrowdReport> {
+  child.send(order);
+  try {
+    const [report] = await once(child, 'message', { signal: AbortSignal.timeout(connectMs) });
+    return report as CrowdReport;
+  } catch (cause) {
+    throw new Error(`the clients did not ${order.kind}; ulimit -n must exceed ${2 * peoplePerProcess}`, {
+      cause,
+    });
+  }
+}

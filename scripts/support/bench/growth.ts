@@ -1,0 +1,55 @@
+/** A cluster with a long history: the start and the memory of a node, and the cost of a message beside that in an empty cluster. */
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { MIB } from '../../../src/base/limits.ts';
+import { stateDirectory } from '../../../src/store/pointer.ts';
+import type { RealCluster } from '../../../test/harness/real-cluster.ts';
+import { compare } from './comparison.ts';
+import { conclaveTarget } from './conclave-target.ts';
+import { memoryOf, restartMs } from './footprint.ts';
+import { populate } from './population.ts';
+import type { BenchPlan } from './run.ts';
+import type { LoadSettings } from './target.ts';
+
+const messagesPerAccount = 100;
+const accountsPerSession = 10;
+const rounds = 3;
+
+export async function measureGrowth(
+  { grown, empty }: Readonly<Record<'grown' | 'empty', RealCluster>>,
+  messages: number,
+  load: LoadSettings,
+  plan: BenchPlan,
+) {
+  const accounts = Math.ceil(messages / messagesPerAccount);
+  const sessions = Math.ceil(accounts / accountsPerSession);
+  await populate(grown, { accounts, sessions, messages, messageBytes: load.valueBytes });
+  const id = 1;
+  const readyAfterStopMs = await restartMs(grown, id, 'SIGTERM');
+  const readyAfterKillMs = await restartMs(grown, id, 'SIGKILL');
+  const memoryMib = Math.round(await memoryOf([grown.process(id).pid]));
+  const stateMib = Math.round((await bytesIn(join(grown.dataPath(id), stateDirectory(1)))) / MIB);
+  const systems = await compare([conclaveTarget(grown, load), conclaveTarget(empty, load)], plan, rounds);
+  const [full, fresh] = systems.map(({ rows }) => rows[0]);
+  return {
+    messages,
+    accounts,
+    sessions,
+    stateMib,
+    readyAfterStopMs,
+    readyAfterKillMs,
+    memoryMib,
+    perSecond: full?.perSecond,
+    emptyPerSecond: fresh?.perSecond,
+    cpuSecondsPer10k: full?.serverCpuSecondsPer10k,
+    emptyCpuSecondsPer10k: fresh?.serverCpuSecondsPer10k,
+  };
+}
+
+/** A compaction may remove files meanwhile. */
+async function bytesIn(directory: string): Promise<number> {
+  const files = await Promise.allSettled(
+    (await readdir(directory)).map((name) => stat(join(directory, name))),
+  );
+  return files.reduce((sum, file) => sum + (file.status === 'fulfilled' ? file.value.size : 0), 0);
+}

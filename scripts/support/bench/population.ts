@@ -1,0 +1,158 @@
+/**
+ * Fills a cluster with accounts, groups and messages while it is stopped: the commands go through the state machine and the store of one
+ * node, whose state is then copied. Through the network, hashing the passwords alone would take an hour.
+ */
+import { cp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { assert } from '../../../src/base/assert.ts';
+import { seededRandom } from '../../../src/base/prng.ts';
+import { systemClock } from '../../../src/base/system-clock.ts';
+import { encodeProposal, type Proposal } from '../../../src/chat/commands/proposal-codec.ts';
+import { ChatMachine } from '../../../src/chat/machine.ts';
+import { readConfig } from '../../../src/cli/cluster/nodes.ts';
+import type { Session } from '../../../src/client/index.ts';
+import { newSession } from '../../../src/client/session.ts';
+import { systemSecrets } from '../../../src/client/ws-dialer.ts';
+import { hashSecret } from '../../../src/gateway/secrets/identifiers.ts';
+import { decodeDirectory } from '../../../src/replication/formats/members.ts';
+import { type DataDirectory, openDataDirectory } from '../../../src/replication/storage/data-directory.ts';
+import { stateDirectory } from '../../../src/store/pointer.ts';
+import type { AppliedMark, StateStore } from '../../../src/store/state-store.ts';
+import { nodeDisk } from '../../../src/wal/node-disk.ts';
+import type { RealCluster } from '../../../test/harness/real-cluster.ts';
+
+/** Every account is in one group of this size. */
+export const groupMembers = 50;
+/** Consecutive messages of one group. */
+const burstMessages = 10;
+const batchEntries = 4_096;
+/** As long as a real hash; no password matches it. */
+const hashBytes = 48;
+
+export interface PopulationSize {
+  readonly accounts: number;
+  /** Accounts that are logged in. */
+  readonly sessions: number;
+  readonly messages: number;
+  readonly messageBytes: number;
+}
+
+export interface Person {
+  readonly session: Session;
+  readonly group: string;
+}
+
+/** For a new cluster, which runs again afterwards. Returns the people who are logged in. */
+export async function populate(cluster: RealCluster, size: PopulationSize): Promise<readonly Person[]> {
+  await cluster.converged();
+  await cluster.stopAll();
+  const [first, ...others] = await Promise.all(cluster.nodes.map(({ id }) => openNode(cluster, id)));
+  assert(first !== undefined, 'a cluster has a node');
+  const people = Array.from({ length: size.sessions }, (_, at) => ({
+    session: newSession(systemSecrets),
+    group: groupOf(at),
+  }));
+  const machine = new ChatMachine();
+  await machine.load(first.store.rows());
+  const { index, term, engine } = await applyAll(machine, first.store, [
+    accountProposals(machine, size.accounts, people),
+    messageProposals(machine, size),
+  ]);
+  for (const { log, store } of [first, ...others]) {
+    await log.restart({ index, term, data: engine }, false);
+    await Promise.all([log.seal(), store.close()]);
+  }
+  for (const { statePath } of others) {
+    await rm(statePath, { recursive: true });
+    await cp(first.statePath, statePath, { recursive: true });
+  }
+  await Promise.all(cluster.nodes.map(({ id }) => cluster.restart(id)));
+  return people;
+}
+
+async function openNode(
+  cluster: RealCluster,
+  node: number,
+): Promise<DataDirectory & { readonly statePath: string }> {
+  const root = cluster.dataPath(node);
+  const owner = { cluster: readConfig(cluster.configPath).cluster, node, random53: () => node };
+  const directory = await openDataDirectory({ ...owner, root, disk: nodeDisk(root), clock: systemClock });
+  return { ...directory, statePath: join(root, stateDirectory(1)) };
+}
+
+async function applyAll(
+  machine: ChatMachine,
+  store: StateStore,
+  sources: readonly Iterable<Proposal>[],
+): Promise<AppliedMark> {
+  assert(store.mark !== null, 'the cluster is founded');
+  const start = { ...store.mark, wallMs: Date.now() };
+  const { format } = decodeDirectory(start.engine);
+  let { index } = start;
+  const write = (): Promise<void> => {
+    store.stage({ ...start, index }, machine.takeChanges());
+    return store.flush();
+  };
+  for (const source of sources) {
+    for (const proposal of source) {
+      if (index % batchEntries === 0) await write();
+      const { result } = machine.apply({
+        index: ++index,
+        time: start,
+        format,
+        command: encodeProposal(proposal),
+      });
+      if (!result.ok) throw new Error(`${proposal.command.kind} was rejected with ${result.code}`);
+    }
+  }
+  await write();
+  return { ...start, index };
+}
+
+function* accountProposals(
+  machine: ChatMachine,
+  accounts: number,
+  people: readonly Person[],
+): Iterable<Proposal> {
+  for (let at = 0; at < accounts; at++) {
+    const passwordHash = systemSecrets.hex(hashBytes);
+    yield { numbering: null, actor: null, command: { kind: 'register', name: `person${at}`, passwordHash } };
+    const { id: account, credential } = accountOf(machine, at);
+    yield {
+      numbering: null,
+      actor: { account, session: null },
+      command: { kind: 'join-group', name: groupOf(at), seen: null, create: true, passwordHash: null },
+    };
+    const session = people[at]?.session;
+    if (session === undefined) continue;
+    const numbering = { session: session.id, secretHash: hashSecret(session.secret), sequence: 1, lowest: 1 };
+    yield { numbering, actor: null, command: { kind: 'login', account, credential } };
+  }
+}
+
+/** Texts are random words, since the store would compress equal texts to nothing. */
+function* messageProposals(machine: ChatMachine, size: PopulationSize): Iterable<Proposal> {
+  const random = seededRandom(1);
+  const prose = Array.from({ length: 200_000 }, () => (50_000 + random.below(30_000)).toString(36)).join(' ');
+  let author = 0;
+  for (let at = 0; at < size.messages; at++) {
+    if (at % burstMessages === 0) author = random.below(size.accounts);
+    const from = random.below(prose.length - size.messageBytes);
+    const body = { kind: 'text', text: prose.slice(from, from + size.messageBytes) } as const;
+    yield {
+      numbering: null,
+      actor: { account: accountOf(machine, author).id, session: null },
+      command: { kind: 'send', to: `#${groupOf(author)}`, body, replyTo: null, wantsReceipt: false },
+    };
+  }
+}
+
+function accountOf(machine: ChatMachine, person: number) {
+  const account = machine.accountByName(`person${person}`);
+  assert(account !== undefined, 'the person is registered');
+  return account;
+}
+
+function groupOf(person: number): string {
+  return `group${Math.floor(person / groupMembers)}`;
+}
