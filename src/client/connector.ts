@@ -43,6 +43,8 @@ export class Connector {
   #connectAtMs: number | null = null;
   #activeSinceMs = 0;
   #shortConnections = 0;
+  /** See `Link.crowd`. */
+  #crowd = 0;
   /** The next connection does not follow a failure. */
   #isPlanned = true;
   /** Delivery must restart from the cursor: accept the next welcome whatever it says. */
@@ -180,6 +182,7 @@ export class Connector {
 
   #setCandidate(link: Link): void {
     this.#candidate = link;
+    link.crowd = this.#crowd;
     if (link.isOpen) this.#sendHello(link);
     this.#host.wake(link.handshakeEndMs);
   }
@@ -207,6 +210,7 @@ export class Connector {
   }
 
   #welcomed(link: Link, welcome: Welcome): void {
+    if (link !== this.#candidate) return;
     if (welcome.user !== null || !link.isBehind(this.#host.loginCount())) {
       this.#activate(link, welcome);
       return;
@@ -239,8 +243,7 @@ export class Connector {
     const planned = this.#isPlanned;
     this.#isPlanned = false;
     this.#host.status({ kind: 'connected', node: welcome.node, leader: welcome.leader, planned });
-    this.#standby.plan();
-    this.#planLeaderMove(now);
+    this.#setCrowd(link, 0);
     this.#host.welcomed(welcome);
   }
 
@@ -258,26 +261,25 @@ export class Connector {
 
   #received(link: Link, frame: NativeFrame): void {
     if (this.#isProbing && link === this.#active) this.#recovered();
-    if ('ev' in frame) {
-      if (frame.ev === 'welcome') {
-        if (link === this.#candidate) this.#welcomed(link, frame);
-        return;
-      }
-      if (frame.ev === 'closing') {
-        this.#closing(link, frame);
-        return;
-      }
-      if (frame.ev === 'pong') return;
-      if (frame.ev === 'leader') {
-        this.#leaderChanged(link, frame.leader);
-        return;
-      }
-      if (frame.ev === 'nodes') {
-        this.#pool.learn(frame.nodes);
-        return;
-      }
-    }
+    if (!('ev' in frame)) this.#forward(link, frame);
+    else if (frame.ev === 'welcome') this.#welcomed(link, frame);
+    else if (frame.ev === 'closing') this.#closing(link, frame);
+    else if (frame.ev === 'leader') this.#leaderChanged(link, frame.leader);
+    else if (frame.ev === 'nodes') this.#pool.learn(frame.nodes);
+    else if (frame.ev === 'load') this.#setCrowd(link, frame.connections);
+    else if (frame.ev !== 'pong') this.#forward(link, frame);
+  }
+
+  #forward(link: Link, frame: NativeFrame): void {
     if (link === this.#active) this.#host.received(frame);
+  }
+
+  #setCrowd(link: Link, connections: number): void {
+    if (link !== this.#active) return;
+    this.#crowd = connections;
+    link.crowd = connections;
+    this.#standby.setCrowd(connections);
+    this.#planLeaderMove(this.#clock.monotonicMs());
   }
 
   #leaderChanged(link: Link, leader: number | null): void {

@@ -1,4 +1,4 @@
-/** Plans the move from a follower to the leader, which saves every request one hop. */
+/** Plans the move from a follower to the leader, which saves every request one hop. The clients of a crowded node stay, to share the load. */
 import type { Random } from '../base/prng.ts';
 import type { Link } from './link.ts';
 import type { Server, ServerPool } from './server-pool.ts';
@@ -55,5 +55,5 @@ export class LeaderMove {
 }
 
 function leaderElsewhere(active: Link | null): number | null {
-  return active === null || active.leader === active.node ? null : active.leader;
+  return active === null || active.crowd > 0 || active.leader === active.node ? null : active.leader;
 }

@@ -40,6 +40,8 @@ export class Link {
   leaderlessSinceMs: number | null = null;
   /** The node announced that it will close this connection, so its end is not a failure. */
   isClosing = false;
+  /** Connections of a crowded node, else 0. Until the welcome, those of the previous node, whose clients may all come here. */
+  crowd = 0;
 
   constructor(server: Server, dialer: Dialer, clock: Clock, listener: LinkListener) {
     this.server = server;
@@ -62,9 +64,13 @@ export class Link {
     return this.welcome?.node ?? this.server.id;
   }
 
+  get slackMs(): number {
+    return this.crowd * timings.perConnectionMs.slack;
+  }
+
   /** Deadline for opening the connection, then for the welcome. */
   get handshakeEndMs(): number {
-    return this.helloSentMs === null ? this.openByMs : this.helloSentMs + timings.helloMs;
+    return this.slackMs + (this.helloSentMs === null ? this.openByMs : this.helloSentMs + timings.helloMs);
   }
 
   sendHello(hello: string, loginCount: number): void {

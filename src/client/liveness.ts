@@ -6,6 +6,8 @@ export interface LinkActivity {
   readonly receivedMs: number;
   /** When the unanswered ping was sent; null when there is none. */
   readonly pingedMs: number | null;
+  /** Lengthens the timeouts of an idle client. Few clients wait for an answer at a time, so theirs stay short. */
+  readonly slackMs: number;
 }
 
 /** `probe`: look for another connection and keep this one meanwhile. */
@@ -29,14 +31,14 @@ export function checkLiveness(
 
 /** Until then, `checkLiveness` returns `alive`. */
 export function nextCheckMs(
-  { receivedMs, pingedMs }: LinkActivity,
+  { receivedMs, pingedMs, slackMs }: LinkActivity,
   waitingSinceMs: number | null,
   isProbing: boolean,
 ): number {
   const isBusy = waitingSinceMs !== null;
   if (pingedMs !== null && isProbing) return pingedMs + timings.silentMs;
-  if (pingedMs !== null) return pingedMs + (isBusy ? timings.busyPongMs : timings.idlePongMs);
+  if (pingedMs !== null) return pingedMs + (isBusy ? timings.busyPongMs : timings.idlePongMs + slackMs);
   return isBusy
     ? Math.max(receivedMs, waitingSinceMs) + timings.busySilenceMs
-    : receivedMs + timings.idleSilenceMs;
+    : receivedMs + timings.idleSilenceMs + slackMs;
 }

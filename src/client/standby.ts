@@ -18,6 +18,7 @@ export class Standby {
   readonly #options: StandbyOptions;
   #link: Link | null = null;
   #openAtMs: number | null = null;
+  #spreadMs: number = timings.standbyMs.spread;
 
   constructor(options: StandbyOptions) {
     this.#options = options;
@@ -35,8 +36,15 @@ export class Standby {
   plan(delayMs: number = timings.standbyMs.min): void {
     if (this.#openAtMs !== null) return;
     const { clock, random, wake } = this.#options;
-    this.#openAtMs = clock.monotonicMs() + delayMs + random.below(timings.standbyMs.spread);
+    this.#openAtMs = clock.monotonicMs() + delayMs + random.below(this.#spreadMs);
     wake(this.#openAtMs);
+  }
+
+  /** Spreads the handshakes of that many clients, including one that is planned. */
+  setCrowd(connections: number): void {
+    this.#spreadMs = timings.standbyMs.spread + connections * timings.perConnectionMs.spread;
+    this.cancel();
+    this.plan();
   }
 
   /** There is no active connection to back up. */

@@ -31,4 +31,9 @@ export const timings = {
   shortConnectionMs: 1_000,
   /** How long to avoid a node that is shutting down or full. */
   avoidMs: 1_000,
+  /**
+   * For each connection of a crowded node. Timeouts are longer by `slack`, since clients that give up a busy node add handshakes to its
+   * work. Standby connections open within `spread`.
+   */
+  perConnectionMs: { slack: 1, spread: 10 },
 } as const;

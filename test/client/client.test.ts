@@ -453,6 +453,30 @@ t.test('client: moves to the leader and keeps an idle standby connection to anot
   t.not(cluster.connected('silent')[0], 3);
 });
 
+t.test('client: in a crowd, waits for a slow node, stays on a follower and delays its standby', async (t) => {
+  const { clock, cluster, client } = await loggedIn();
+  const load = (connections: number): void => cluster.tellUser('ann', { ev: 'load', connections });
+  load(8_192);
+  await clock.advance(10);
+  const [standby = 0] = cluster.connected('silent');
+  const leader = standby === 2 ? 3 : 2;
+  const dials = cluster.dialled.length;
+  cluster.welcomeMs.set(standby, 3_000);
+  cluster.kill(1);
+  cluster.setLeader(leader);
+  for (let passed = 0; client.node !== standby && passed < 4_000; passed++) await clock.advance(1);
+  load(8_192);
+  await clock.advance(1_000);
+  t.equal(client.node, standby);
+  t.equal(cluster.dialled.length, dials, 'no handshake');
+  await clock.advance(200_000);
+  t.equal(client.node, standby);
+  t.strictSame(cluster.connected('silent'), [leader]);
+  load(0);
+  await clock.advance(200);
+  t.equal(client.node, leader, 'moves when the crowd is gone');
+});
+
 t.test('client: a login that succeeds while the client moves to another node remains valid', async (t) => {
   const { clock, cluster, client, kinds } = world();
   cluster.accounts.set('ann', 'pw').set('bob', 'pw');

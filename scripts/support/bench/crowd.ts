@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { findProgram } from '../../../src/base/package-files.ts';
+import { timings } from '../../../src/client/timings.ts';
 import { keyFiles } from '../../../src/tls/key-directory.ts';
 import { quantile } from '../../../test/harness/drill/outages.ts';
 import type { NodeStatus, RealCluster } from '../../../test/harness/real-cluster.ts';
@@ -17,7 +18,7 @@ import { groupMembers, type Person, populate } from './population.ts';
 const peoplePerProcess = 100 * groupMembers;
 const settleMs = 4_000;
 const connectMs = 300_000;
-const recoveryMs = 90_000;
+const recoveryMs = 60_000;
 
 export interface CrowdPlan {
   readonly people: number;
@@ -35,7 +36,8 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
   const crowd = new Crowd();
   try {
     await crowd.connect(cluster, id, people);
-    await delay(settleMs);
+    // A crowd takes this long to open its standby connections.
+    await delay(settleMs + count * timings.perConnectionMs.spread);
     const idleKibPerClient = Math.round((1_024 * ((await memoryOf([pid])) - emptyMib)) / count);
     const { node: idleNodeCpuPercent } = await cpuPercentOver(settleMs, pid, crowd);
     await crowd.ask({ kind: 'write', bytes: plan.bytes });

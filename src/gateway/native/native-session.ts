@@ -31,6 +31,7 @@ import { hashSecret, isSameSecret } from '../secrets/identifiers.ts';
 import type { FramePacker } from './frame-packer.ts';
 import { FrameWriter, writePages } from './frame-writer.ts';
 import { InFlightLimit } from './in-flight-limit.ts';
+import { LoadNotice } from './load-notice.ts';
 import {
   type ClosingCode,
   causeOf,
@@ -85,6 +86,7 @@ export class NativeSession implements Sink {
   /** The account whose connection is counted: a guest's is deleted after its last connection. */
   #held: AccountId | null = null;
   readonly #inFlight = new InFlightLimit(limits.inFlightPerSession);
+  readonly #load = new LoadNotice();
   #timer: Timer;
 
   constructor(socket: NativeSocket, dependencies: NativeDependencies) {
@@ -170,6 +172,12 @@ export class NativeSession implements Sink {
       return;
     }
     for (const input of parseNative(data.toString())) this.#handle(input);
+    if (this.#state === 'open') this.#announceLoad();
+  }
+
+  #announceLoad(): void {
+    const notice = this.#load.next(this.#dependencies.counters.nativeConnections);
+    if (notice !== null) this.#write(notice);
   }
 
   #handle(input: NativeInput): void {
@@ -209,8 +217,7 @@ export class NativeSession implements Sink {
       this.close(error instanceof CodedError ? error.code : 'INTERNAL');
       return;
     }
-    if (this.#closed) return;
-    this.#welcome(hello);
+    if (!this.#closed) this.#welcome(hello);
   }
 
   get #closed(): boolean {
@@ -242,6 +249,7 @@ export class NativeSession implements Sink {
       highest: session?.highest ?? 0,
     });
     this.#state = 'open';
+    this.#announceLoad();
     this.#hold();
     this.#socket.resume();
     this.#subscribe(hello.after ?? null);
@@ -370,8 +378,7 @@ export class NativeSession implements Sink {
 
   #reply(correlation: Correlation, reply: Reply): void {
     if (reply.kind === 'rejection') this.#dependencies.counters.rejections += 1;
-    if (this.#state === 'closing') return;
-    this.#write(replyFor(correlation, reply));
+    if (!this.#closed) this.#write(replyFor(correlation, reply));
   }
 
   #write(frame: Parameters<typeof encodeNative>[0]): void {
