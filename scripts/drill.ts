@@ -22,6 +22,8 @@ const program: Program = {
     'Kills nodes of its own cluster under load, and checks from the clients that nothing acknowledged was lost, doubled or reordered.',
   flags: [
     { name: 'kills', value: 'N', help: 'how often the leader is killed (default 5)' },
+    { name: 'hang', help: 'pause the leader with SIGSTOP instead of killing it' },
+    { name: 'hand-overs', value: 'N', help: 'instead: restart the leader N times; no request may fail' },
     { name: 'rolling', help: 'instead: restart each node in turn; no request may fail' },
     { name: 'rounds', value: 'N', help: 'with --rolling: restarts of each node (default 3)' },
     { name: 'mix', help: 'instead: clients of all line dialects, with groups and files' },
@@ -30,6 +32,7 @@ const program: Program = {
     { name: 'damage', value: 'N', help: 'instead: damage the files of a stopped node at N random positions' },
     { name: 'file', value: 'MIB', help: 'instead: send a file of that size and kill the leader meanwhile' },
     { name: 'tls', help: 'TLS on every port' },
+    { name: 'production', help: 'the profile "production": TLS, and its limits for each address' },
     { name: 'rate', value: 'R', help: 'sends a second, all writers together (default 400)' },
     { name: 'writers', value: 'W', help: 'accounts that write (default 4)' },
     { name: 'nodes', value: '1|3|5', help: 'nodes of the cluster (default 3)' },
@@ -45,20 +48,22 @@ const program: Program = {
 const { numbers, args, json } = readCommandLine(program, (given) => ({
   numbers: {
     kills: given.integer('kills', 0, 1_000) ?? 5,
+    handOvers: given.integer('hand-overs', 1, 1_000) ?? null,
     damage: given.integer('damage', 1, 1_000_000) ?? null,
     file: given.integer('file', 1, 16_000) ?? null,
     rounds: given.integer('rounds', 1, 100) ?? 3,
     changes: given.integer('changes', 1, 1_000) ?? 50,
     rate: given.integer('rate', 1, 20_000) ?? 400,
     writers: given.integer('writers', 1, 64) ?? 4,
-    nodes: nodesOf(given.text('nodes') ?? '3'),
+    nodes: nodesOf(given.text('nodes') ?? '3', given.has('hang')),
     seed: given.integer('seed', 0, 2 ** 32) ?? randomInt(2 ** 31),
   },
   args: given,
   json: given.has('json'),
 }));
 
-function nodesOf(text: string): number {
+function nodesOf(text: string, hangs: boolean): number {
+  if (hangs && text === '1') throw new CodedError('USAGE', '--hang needs 3 or 5 nodes');
   if (/^[135]$/.test(text)) return Number(text);
   throw new CodedError('USAGE', `--nodes must be 1 or 3 or 5, not "${text}"`);
 }
@@ -86,7 +91,7 @@ interface DrillKind {
 
 function kindOf(): DrillKind {
   const { kills, rounds, changes, nodes } = numbers;
-  const options = { ...numbers, tell };
+  const options = { ...numbers, hangs: args.has('hang'), tell };
   if (args.has('members')) {
     const cluster = { ...membersDrillSize, proxied: true };
     return { what: `${changes} changes of members`, cluster, run: (at) => runMembers(at, options) };
@@ -97,25 +102,33 @@ function kindOf(): DrillKind {
   if (args.has('rolling')) {
     return { what: `${rounds} rounds of restarts`, cluster: { nodes }, run: (at) => runRolling(at, options) };
   }
+  if (numbers.handOvers !== null) {
+    const plan = { ...options, rounds: numbers.handOvers, isLeaderOnly: true };
+    return { what: `${plan.rounds} hand-overs`, cluster: { nodes }, run: (at) => runRolling(at, plan) };
+  }
   if (numbers.file !== null) {
     const mebibytes = numbers.file;
     const config = { files: { fileBytes: (mebibytes + 1) * 1_048_576 } };
     const run = (at: RealCluster) => runFile(at, { ...options, mebibytes });
     return { what: `a file of ${mebibytes} MiB`, cluster: { nodes, config }, run };
   }
-  return { what: `${kills} kills`, cluster: { nodes }, run: (at) => runDrill(at, options) };
+  return {
+    what: `${kills} ${options.hangs ? 'hangs' : 'kills'}`,
+    cluster: { nodes },
+    run: (at) => runDrill(at, options),
+  };
 }
 
 await runToEnd(async () => {
   if (numbers.damage !== null)
     return say(await runDamage({ positions: numbers.damage, seed: numbers.seed, tell }));
   const { what, cluster, run } = kindOf();
+  const tls = args.has('tls') || args.has('production');
+  const profile = args.has('production') ? { profile: 'production', registration: 'open' } : {};
   const pace = args.has('mix') ? 'one message after the other' : `${numbers.rate} sends a second`;
-  tell(
-    `seed ${numbers.seed}: ${what}, ${pace}, ${cluster.nodes} nodes${args.has('tls') ? ', over TLS' : ''}`,
-  );
+  tell(`seed ${numbers.seed}: ${what}, ${pace}, ${cluster.nodes} nodes${tls ? ', over TLS' : ''}`);
   const report = await withCluster<Report>(
-    { ...cluster, tls: args.has('tls'), label: 'drill' },
+    { ...cluster, tls, config: { ...profile, ...cluster.config }, label: 'drill' },
     run,
     (result) => result.failures.length > 0,
   );

@@ -15,6 +15,14 @@ async function run(
   return { code, out, err };
 }
 
+t.test('bench: refuses flags that would be ignored', async (t) => {
+  t.match(await run('bench', '--peers', '--idle'), {
+    code: 64,
+    err: /--peers and --idle exclude each other/,
+  });
+  t.match(await run('bench', '--picture', 'a.svg'), { code: 64, err: /--picture needs --peers/ });
+});
+
 t.test('drill and bench: they print help and version, and refuse invalid flags in one line', async (t) => {
   const [help, version, unknown, outside, notNumber] = await Promise.all([
     run('drill', '--help'),

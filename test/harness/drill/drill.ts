@@ -8,6 +8,8 @@ import { loadFailures } from './violations.ts';
 
 export interface DrillOptions {
   readonly kills: number;
+  /** Pauses the leader instead, so that its connections stay open. */
+  readonly hangs?: boolean;
   /** Sends per second of all writers together. */
   readonly rate: number;
   readonly writers: number;
@@ -62,7 +64,13 @@ export async function runDrill(cluster: RealCluster, options: DrillOptions): Pro
   const played = await runUnderLoad(cluster, { ...options, random }, async (stage) => {
     while (kills.length < options.kills && failures.length === 0) {
       await delay(between(random, calmMs));
-      await killLeader(cluster, stage, { random, kills, failures, tell: options.tell });
+      await killLeader(cluster, stage, {
+        random,
+        kills,
+        failures,
+        hangs: options.hangs === true,
+        tell: options.tell,
+      });
     }
     await delay(calmMs.least);
   });
@@ -70,6 +78,7 @@ export async function runDrill(cluster: RealCluster, options: DrillOptions): Pro
 }
 
 interface Killing {
+  readonly hangs: boolean;
   readonly random: Random;
   readonly kills: Kill[];
   readonly failures: string[];
@@ -77,26 +86,25 @@ interface Killing {
 }
 
 async function killLeader(cluster: RealCluster, stage: LoadContext, killing: Killing): Promise<void> {
-  const { random, kills, failures, tell } = killing;
+  const { random, kills, failures, hangs, tell } = killing;
   let victim: NodeStatus | undefined;
   try {
     // Only the leader of the newest term counts: killing another node would prove nothing.
     victim = await cluster.leader();
     const { id } = victim;
     const atMs = performance.now();
-    await cluster.end(victim.id, 'SIGKILL');
+    if (hangs) cluster.signal(id, 'SIGSTOP');
+    else await cluster.end(id, 'SIGKILL');
+    const revive = async (): Promise<void> => (hangs ? cluster.signal(id, 'SIGCONT') : cluster.restart(id));
     const restDown = delay(between(random, downMs));
     // A single node has no successor, so the outage lasts until it has restarted.
-    const restarted = cluster.nodes.length > 1 ? null : restDown.then(() => cluster.restart(id));
-    const [successor] = await Promise.all([
-      cluster.leader(victim.term, recoveryMs),
-      stage.goesOn(atMs),
-      restDown,
-      restarted,
-    ]);
+    const restarted = cluster.nodes.length > 1 ? null : restDown.then(revive);
+    await Promise.all([stage.goesOn(atMs), restDown, restarted]);
     const overMs = performance.now();
     kills.push({ atMs, overMs });
-    if (restarted === null) await cluster.restart(id);
+    if (restarted === null) await revive();
+    // Asked only now: polling the nodes during the election would lengthen it.
+    const successor = await cluster.leader(victim.term, recoveryMs);
     await cluster.converged(recoveryMs);
     await stage.goesOn();
     const gapMs = worstGapMs(stage.recorder.acknowledgedAt.values(), atMs, overMs);
@@ -108,6 +116,7 @@ async function killLeader(cluster: RealCluster, stage: LoadContext, killing: Kil
     const reason = error instanceof Error ? error.message : String(error);
     const round = `kill ${kills.length + 1}${victim === undefined ? '' : `, of node ${victim.id}`}`;
     failures.push(`${round}: ${reason}`);
+    if (victim !== undefined) cluster.signal(victim.id, 'SIGCONT');
     if (victim !== undefined && !cluster.runningIds.includes(victim.id)) cluster.run(victim.id);
   }
 }

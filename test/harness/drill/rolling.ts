@@ -12,6 +12,8 @@ import { loadFailures } from './violations.ts';
 export interface RollingOptions {
   /** Number of restarts per node. */
   readonly rounds: number;
+  /** Each round restarts the leader alone. */
+  readonly isLeaderOnly?: boolean;
   /** Sends per second of all writers together. */
   readonly rate: number;
   readonly writers: number;
@@ -68,7 +70,9 @@ export async function runRolling(cluster: RealCluster, options: RollingOptions):
   const failures: string[] = [];
   const played = await runUnderLoad(cluster, { ...options, random }, async (stage) => {
     for (let round = 1; round <= options.rounds; round++) {
-      for (const node of cluster.nodes) {
+      const nodes =
+        options.isLeaderOnly === true ? [cluster.node((await cluster.leader()).id)] : cluster.nodes;
+      for (const node of nodes) {
         await delay(calmMs);
         try {
           const restart = await restartUnderLoad(cluster, stage, node);
