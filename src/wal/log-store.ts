@@ -2,7 +2,7 @@ import type { Entry, HardState } from '../raft/types.ts';
 
 /** The durable Raft log of a node (port). */
 export interface LogStore {
-  /** State of the log when it was opened. */
+  /** State of the log when it was opened. Read its entries before the first write. */
   readonly recovered: RecoveredLog;
   /**
    * Resolves when the write is durable; concurrent calls share one fsync. Entries replace all from the first one's

@@ -128,7 +128,7 @@ class DiskLog implements LogStore {
     this.#sealPresent = tail.sealPresent;
   }
 
-  /** The first `restart` releases its entries to free memory. */
+  /** The first write releases its entries to free memory. */
   get recovered(): RecoveredLog {
     return this.#recovered;
   }
@@ -177,7 +177,6 @@ class DiskLog implements LogStore {
     }
     this.#start = start;
     const batch = this.#newBatch(true, keep);
-    this.#recovered = { ...this.#recovered, entries: [] };
     await new Promise<void>((resolve, reject) => this.#queue(batch, 0, { resolve, reject }));
     this.#removeBelow(batch.position.segment, keep ? start.index : null);
   }
@@ -185,9 +184,8 @@ class DiskLog implements LogStore {
   /** Writes start and entries in one batch, so that acknowledged entries are never partly lost. */
   async writeSalvaged({ start, entries }: RecoveredLog): Promise<void> {
     if (start === null) return;
-    const restarted = this.restart(start, false);
+    await Promise.all([this.restart(start, false), this.append({ hardState: null, entries })]);
     this.#recovered = { ...this.#recovered, entries };
-    await Promise.all([restarted, this.append({ hardState: null, entries })]);
   }
 
   async seal(): Promise<void> {
@@ -281,6 +279,7 @@ class DiskLog implements LogStore {
 
   #queue(batch: WriteBatch, lengthBefore: number, waiter: WriteBatch['waiters'][number]): void {
     if (this.#batches.at(-1) !== batch) this.#batches.push(batch);
+    if (this.#recovered.entries.length > 0) this.#recovered = { ...this.#recovered, entries: [] };
     batch.waiters.push(waiter);
     this.#queuedBytes += batch.length - lengthBefore;
     this.#chain = batch.chain;

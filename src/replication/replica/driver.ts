@@ -7,12 +7,10 @@ import {
   type ConfState,
   defaultRaftConfig,
   type Entry,
-  emptyConfState,
   type HardState,
   isStorageThread,
   LOCAL_APPEND_THREAD,
   type MemberId,
-  MemoryLog,
   type Message,
   RaftError,
   type RaftStatus,
@@ -24,6 +22,7 @@ import {
 import type { LogStore } from '../../wal/log-store.ts';
 import { ApplyGate } from './apply-gate.ts';
 import { LogView } from './log-view.ts';
+import { PackedLog } from './packed-log.ts';
 import { WrittenState } from './written-state.ts';
 
 /** Heartbeat interval and election timeout are in ticks. */
@@ -86,7 +85,7 @@ export interface DriverOptions {
 export class Driver {
   readonly #options: DriverOptions;
   readonly #ports: DriverPorts;
-  readonly #memory = new MemoryLog();
+  readonly #memory: PackedLog;
   readonly #node: RawNode;
   readonly #written: WrittenState;
   #appendsInFlight = 0;
@@ -104,10 +103,7 @@ export class Driver {
     this.#ports = options.ports;
     this.#gate = new ApplyGate({ ...options.ports, writeCommit: (index) => this.#writeCommit(index) });
     const { start, hardState, confState } = found;
-    if (start.index > 0) {
-      const meta = { ...start, confState: emptyConfState };
-      this.#memory.applySnapshot({ meta, data: new Uint8Array(0) });
-    }
+    this.#memory = new PackedLog(start);
     this.#memory.append(found.entries);
     this.#written = new WrittenState(hardState);
     const { member, timings, random, logger } = options;
@@ -362,7 +358,7 @@ export class Driver {
     }
     await this.#ports.install(snapshot);
     await log.restart({ index, term, data: snapshot.data }, false);
-    this.#memory.applySnapshot({ meta: snapshot.meta, data: new Uint8Array(0) });
+    this.#memory.restart(snapshot.meta);
     await log.append({ hardState: this.#written.withCommit(index), entries: message.entries });
     this.#memory.append(message.entries);
     await this.#ports.installed(snapshot);

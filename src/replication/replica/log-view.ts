@@ -1,13 +1,14 @@
-import type { ConfState, Entry, HardState, MemoryLog, Snapshot, Storage } from '../../raft/index.ts';
+import type { ConfState, Entry, HardState, Snapshot, Storage } from '../../raft/index.ts';
+import type { PackedLog } from './packed-log.ts';
 
 /** The core's view of storage: the durable log, the configuration as of the applied index, and snapshots of the current state. */
 export class LogView implements Storage {
-  readonly #log: MemoryLog;
+  readonly #log: PackedLog;
   readonly #initial: { readonly hardState: HardState; readonly confState: ConfState };
   readonly #snapshot: () => Snapshot;
 
   constructor(
-    log: MemoryLog,
+    log: PackedLog,
     initial: { readonly hardState: HardState; readonly confState: ConfState },
     snapshot: () => Snapshot,
   ) {
