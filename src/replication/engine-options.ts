@@ -44,8 +44,8 @@ export interface EngineOptions<Result, Event> {
   /** The disk failed or an invariant was violated: the process must exit. Called once. */
   readonly onFatal: (error: unknown) => void;
   /**
-   * Whether clients of that node may wait for new entries. If so, it learns of a commit at once, otherwise with the next message or tick.
-   * Default: always.
+   * Whether clients of that node, which may be this one, may wait for new entries. If so, it learns of a commit and applies it at once,
+   * otherwise with the next tick. Default: always.
    */
   readonly hasReaders?: (node: number) => boolean;
   /** Whether a node has all files that a voter needs; null while that is unknown. Default: always. */

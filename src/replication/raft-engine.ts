@@ -111,7 +111,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       clock,
       timings,
       replica,
-      waiting: () => this.#proposals.waiting + this.#reads.waiting + this.#membership.waiting,
+      waiting: () => this.#waiting,
       askLeader: () => void this.barrier().catch(() => undefined),
       onActive: () => this.#scheduler.endLongTick(),
     });
@@ -316,6 +316,11 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     }
   }
 
+  /** Requests without an answer. */
+  get #waiting(): number {
+    return this.#proposals.waiting + this.#reads.waiting + this.#membership.waiting;
+  }
+
   #run(): void {
     this.#proposals.flush();
     this.#reads.flush();
@@ -391,6 +396,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
         diskSpace: this.#diskSpace,
         links: this.#links,
         activity: this.#activity,
+        isAwaited: () => this.#waiting > 0 || (this.#options.hasReaders?.(this.node) ?? true),
         isOwn: (tag) => this.#proposals.isOwn(tag),
         ports: {
           applied: (slice) => this.#applied(slice),

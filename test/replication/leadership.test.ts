@@ -40,3 +40,36 @@ t.test(
     }
   },
 );
+
+t.test('failover: one election replaces a killed leader within 15 ms, also if a follower lags', async (t) => {
+  for (let seed = 1; seed <= 12; seed++) {
+    const cluster = await TestCluster.led(3, {}, seed);
+    cluster.syncMs = () => 1;
+    await cluster.propose(cluster.led.id, 'first');
+    await cluster.converge();
+    const { id, engine } = cluster.led;
+    const { term } = engine.status();
+    const lagging = cluster.followers[seed % 3];
+    if (lagging !== undefined) cluster.network.silence(id, lagging.id);
+    await cluster.propose(id, 'last');
+    cluster.crash(id);
+    await cluster.clock.advance(15);
+    t.equal(cluster.leader?.engine.status().term, term + 1, `seed ${seed}`);
+    await cluster.stopAll();
+  }
+});
+
+t.test('failover: a leader that falls silent is replaced within 520 ms', async (t) => {
+  for (let seed = 1; seed <= 30; seed++) {
+    const cluster = await TestCluster.led(3, {}, seed);
+    const { led, followers } = cluster;
+    await cluster.propose(led.id, 'last');
+    cluster.network.isolate(led.id, 'silent');
+    await cluster.clock.advance(520);
+    t.ok(
+      followers.some(({ engine }) => engine.status().role === 'leader'),
+      `seed ${seed}`,
+    );
+    await cluster.stopAll();
+  }
+});

@@ -193,7 +193,10 @@ export class SimulatedNode {
       onFatal: (error) => this.#onFatal(error),
       onRemoved: (error) => this.#onFatal(error),
       mayVote: (node) => (this.#files === null ? true : this.#files.hasEverything(node)),
-      hasReaders: (node) => this.#edge?.delivery.presence.mayBeOn(node) ?? true,
+      hasReaders: (node) =>
+        node === this.node
+          ? this.#edge?.delivery.hub.subscribers !== 0
+          : (this.#edge?.delivery.presence.mayBeOn(node) ?? true),
     });
     return this.#handle;
   }

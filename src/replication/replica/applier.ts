@@ -95,13 +95,20 @@ export class Applier<Result, Event> {
     return this.#directory;
   }
 
-  enqueue(message: Message): void {
+  /** `mayWait`: until the next call of `run`, unless a whole slice is waiting. */
+  enqueue(message: Message, mayWait = false): void {
     this.#queue.push(message);
-    if (!this.#isResuming) this.#run();
+    const backlog = (message.entries.at(-1)?.index ?? 0) - this.#mark.index;
+    if (!mayWait || backlog >= SLICE_ENTRIES) this.run();
+  }
+
+  run(): void {
+    if (!this.#isResuming && this.#queue.length > 0) this.#run();
   }
 
   /** Resolves when the queue is empty. */
   async idle(): Promise<void> {
+    this.run();
     if (this.#queue.length === 0) return;
     await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
   }

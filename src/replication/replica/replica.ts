@@ -70,6 +70,8 @@ export interface ReplicaOptions<Result, Event> {
   readonly diskSpace: Pick<DiskSpaceMonitor, 'acceptsProposals' | 'acceptsEntries'>;
   readonly isOwn: (tag: ProposalTag) => boolean;
   readonly hasReaders?: (node: number) => boolean;
+  /** Whether a request or a reader on this node may wait for committed entries. */
+  readonly isAwaited: () => boolean;
   readonly ports: ReplicaPorts<Result, Event>;
 }
 
@@ -111,9 +113,10 @@ export class Replica<Result, Event> {
     this.#hints = new ElectionHints({
       clock,
       random,
-      electionMs: timings.tickMs * timings.electionTicks,
-      hasLeader: () => this.leader !== NONE,
-      isCandidate: () => this.#driver.status().role === 'candidate',
+      timings,
+      self: identity.incarnation,
+      driver: this.#driver,
+      voters: () => votersOf(this.directory),
       campaign: () => this.#guard(() => this.#driver.campaign()),
     });
     this.sender = this.#makeSender();
@@ -125,7 +128,7 @@ export class Replica<Result, Event> {
   #driverPorts(): ConstructorParameters<typeof Driver>[0]['ports'] {
     return {
       send: (messages) => this.#send(messages),
-      apply: (message) => this.#applier.enqueue(message),
+      apply: (message) => this.#applier.enqueue(message, this.#mayApplyLater()),
       reads: (states) => this.#ports.reads(states),
       roleChanged: (state) => this.#roleChanged(state),
       appended: (bytes) => this.#compaction.appended(bytes),
@@ -215,6 +218,7 @@ export class Replica<Result, Event> {
   receive(message: Message, from: PeerIdentity): boolean {
     if (message.from !== from.incarnation || message.to !== this.#options.identity.incarnation) return false;
     this.#lastReceivedMs.set(from.incarnation, this.#options.clock.monotonicMs());
+    this.#hints.heard(from.incarnation);
     // Without disk space, treat the message as lost: the leader repeats it.
     const needsSpace = message.entries.length > 0 || message.snapshot !== null;
     if (needsSpace && !this.#options.diskSpace.acceptsEntries) return true;
@@ -226,16 +230,8 @@ export class Replica<Result, Event> {
     }
     const taken = this.#driver.step(message);
     if (message.entries.length > 0) this.#stamps.observeEntries(message.entries, this.#driver.status());
-    if (taken) this.#observeElection(message);
+    if (taken) this.#hints.observe(message);
     return taken;
-  }
-
-  #observeElection({ type, reject, index }: Message): void {
-    if (type === 'MsgVoteResp' && reject) this.#hints.voteRejected();
-    const isVoteRequest = type === 'MsgVote' || type === 'MsgPreVote';
-    if (isVoteRequest && index >= this.#driver.status().lastIndex) {
-      this.#hints.yieldTo(type === 'MsgVote' ? 'candidate' : 'pre-candidate');
-    }
   }
 
   /** Appends proposals of one member to this node's log. False: certainly not appended. */
@@ -270,13 +266,22 @@ export class Replica<Result, Event> {
 
   /** Does all pending work. Log writes start before frames are sent. */
   run(): void {
+    if (!this.#mayApplyLater()) this.#applier.run();
     this.#driver.drain();
     this.#outbox.flush();
     this.#compaction.check();
   }
 
+  /** A follower for which nobody waits applies once a tick: that costs less, and does not hold up its next log write. */
+  #mayApplyLater(): boolean {
+    const { leader } = this;
+    return leader !== NONE && leader !== this.#options.identity.incarnation && !this.#options.isAwaited();
+  }
+
   tick(nowMs: number): void {
+    this.#applier.run();
     this.#driver.tick();
+    this.#hints.tick();
     this.#outbox.flushAll();
     this.sender.tick(nowMs);
   }
@@ -289,17 +294,14 @@ export class Replica<Result, Event> {
 
   /** A link is up: without a leader, there may be a majority now. */
   linkUp(): void {
-    if (this.leader === NONE && isVoter(this.directory, this.#options.identity.incarnation))
-      this.#hints.hint();
+    this.#hints.linkUp();
   }
 
   linkDown(member: MemberId): void {
     this.#lastReceivedMs.delete(member);
     this.#driver.reportUnreachable(member);
     this.sender.linkDown(member);
-    if (this.leader !== member) return;
-    this.#driver.forgetLeader();
-    this.#hints.hint();
+    this.#hints.linkDown(member);
   }
 
   /** Transfers leadership to this voter, or (null) to the most up-to-date one. Returns the new leader, or null if there is none. */
@@ -352,7 +354,7 @@ export class Replica<Result, Event> {
     const leader =
       this.directory.members.find(({ incarnation }) => incarnation === state.leader)?.node ?? null;
     logger.info({ role: state.role, term, leader }, 'role');
-    if (state.leader !== NONE) this.#hints.leaderElected();
+    if (state.leader !== NONE) this.#hints.leaderElected(state.leader);
     this.#ports.leadershipChanged();
   }
 
