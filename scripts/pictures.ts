@@ -61,6 +61,7 @@ class Studio {
       locale: 'en-GB',
       reducedMotion: 'reduce',
     });
+    await page.addInitScript(`localStorage.setItem('conclave.settings', '{"hasAnsweredOffer":true}')`);
     await page.goto(`http://127.0.0.1:${this.#cluster.node(node).httpPort}${path}`);
     return page;
   }
@@ -91,7 +92,7 @@ class Studio {
 
   /** Draws the image that is sent as a file. */
   async sketch(): Promise<FileSource> {
-    const page = await this.#browser.newPage({ viewport: { width: 480, height: 300 } });
+    const page = await this.#browser.newPage({ viewport: { width: 248, height: 155 } });
     await page.setContent(sketchOf(['A', 'B', 'C']));
     const bytes = await page.screenshot();
     await page.close();
@@ -105,7 +106,7 @@ function sketchOf(racks: readonly string[]): string {
     const x = 48 + at * 142;
     return `<rect x="${x}" y="70" width="100" height="160" rx="6" fill="#e0efeb" stroke="#23655a" stroke-width="3"/><text x="${x + 50}" y="164" text-anchor="middle" font-size="40" fill="#23655a">${name}</text>`;
   });
-  return `<body style="margin:0"><svg xmlns="http://www.w3.org/2000/svg" width="480" height="300" font-family="sans-serif"><rect width="480" height="300" fill="#fff"/><path d="M20 20H460V280H300M220 280H20Z" fill="none" stroke="#8d877c" stroke-width="5"/>${drawn.join('')}</svg></body>`;
+  return `<body style="margin:0"><svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 480 300" font-family="sans-serif"><rect width="480" height="300" fill="#fff"/><path d="M20 20H460V280H300M220 280H20Z" fill="none" stroke="#8d877c" stroke-width="5"/>${drawn.join('')}</svg></body>`;
 }
 
 /** Replaces the random ports of this run by those of the shipped configuration. */
@@ -131,6 +132,8 @@ async function takeAll(studio: Studio, cluster: RealCluster, cast: PictureTeam):
   const light = await studio.openChat('ann', leader, looks.light);
   const dark = await studio.openChat('ben', other, looks.dark);
   const narrow = await studio.openChat('carla', other, looks.narrow);
+  await light.getByRole('button', { name: '2 replies' }).click();
+  await light.locator('.hljs-comment').waitFor();
 
   await view.getByRole('button', { name: `Kill node: Node ${leader}` }).click();
   await view.getByRole('button', { name: 'Kill', exact: true }).click();
@@ -138,6 +141,7 @@ async function takeAll(studio: Studio, cluster: RealCluster, cast: PictureTeam):
   await cast.say('ben', 'I tripped over one. Did anybody notice?');
   await cast.say('carla', 'Only the line up there.');
   for (const page of [light, dark, narrow]) await page.getByText('Only the line up there.').last().waitFor();
+
   await studio.take(light, 'chat-light');
   await studio.take(dark, 'chat-dark');
   await studio.take(narrow, 'chat-narrow');

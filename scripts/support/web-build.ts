@@ -2,6 +2,7 @@
  * Bundles the web pages from src/web/ to dist/web/. File names contain a hash of the content, so that browsers can cache them forever. Each
  * file is also stored compressed.
  */
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { brotliCompressSync, gzipSync, constants as zlib } from 'node:zlib';
@@ -19,7 +20,7 @@ const pages: readonly Page[] = [
   { name: 'cluster', entry: 'cluster/main.tsx', template: 'cluster/index.html' },
 ];
 /** Limit for the first load of a page, HTML included, compressed. */
-const largestFirstLoadBytes = 150 * 1024;
+const largestFirstLoadBytes = 200 * 1024;
 
 export interface BuiltPages {
   readonly pages: readonly BuiltPage[];
@@ -43,6 +44,7 @@ export async function buildPages(checkout: string): Promise<BuiltPages> {
     entryPoints: [
       ...present.map(({ name, entry }) => ({ in: join(source, entry), out: name })),
       { in: join(source, 'icon.svg'), out: 'icon' },
+      { in: join(source, 'app-icon.png'), out: 'app-icon' },
     ],
     absWorkingDir: checkout,
     outdir: join(target, 'assets'),
@@ -57,13 +59,15 @@ export async function buildPages(checkout: string): Promise<BuiltPages> {
     minify: true,
     jsx: 'automatic',
     jsxImportSource: 'preact',
-    loader: { '.svg': 'copy' },
+    loader: { '.svg': 'copy', '.png': 'copy', '.woff2': 'file' },
     tsconfig: join(source, 'tsconfig.json'),
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',
   });
-  for (const file of Object.keys(metafile.outputs)) compress(join(checkout, file));
+  for (const file of Object.keys(metafile.outputs)) {
+    if (!/\.(png|woff2)$/.test(file)) compress(join(checkout, file));
+  }
   await buildServiceWorker(source, target);
   const built = present.map((page) => writePage(page, { checkout, source, target, metafile }));
   return { pages: built, inputs: Object.keys(metafile.inputs) };
@@ -101,23 +105,50 @@ function writePage(
   if (found === undefined) throw new Error(`${entry} was not bundled`);
   const [script, { cssBundle, imports }] = found;
   const parts = imports.filter(({ kind }) => kind === 'import-statement').map(({ path }) => path);
-  const icon = Object.keys(metafile.outputs).find((file) => basename(file).startsWith('icon-'));
+  const [appIcon, font] = [findAsset(metafile, 'app-icon-'), findAsset(metafile, 'inter-latin-wght-normal-')];
+  const fontPreload = `<link rel="preload" as="font" crossorigin href="${addressOf(font)}" />`;
   const html = readFileSync(join(source, template), 'utf8')
     .replaceAll('{script}', addressOf(script))
     .replaceAll('{style}', cssBundle === undefined ? '' : addressOf(cssBundle))
-    .replaceAll('{preloads}', parts.map(preloadOf).join('\n    '))
-    .replaceAll('{icon}', icon === undefined ? '' : addressOf(icon));
+    .replaceAll('{preloads}', [...parts.map(preloadOf), fontPreload].join('\n    '))
+    .replaceAll('{icon}', addressOf(findAsset(metafile, 'icon-')))
+    .replaceAll('{app-icon}', addressOf(appIcon))
+    .replaceAll('{manifest}', () => addressOf(writeManifest(target, appIcon)));
   mkdirSync(target, { recursive: true });
   writeFileSync(join(target, `${name}.html`), html);
   const loaded = [script, ...parts, ...(cssBundle === undefined ? [] : [cssBundle])];
   const firstLoadBytes = loaded.reduce(
     (sum, file) => sum + readFileSync(join(checkout, `${file}.br`)).length,
-    Buffer.byteLength(html),
+    Buffer.byteLength(html) + readFileSync(join(checkout, font)).length,
   );
   if (firstLoadBytes > largestFirstLoadBytes) {
     throw new Error(`${name}.html loads ${firstLoadBytes} bytes first, more than ${largestFirstLoadBytes}`);
   }
   return { name, firstLoadBytes };
+}
+
+function findAsset({ outputs }: Metafile, prefix: string): string {
+  const found = Object.keys(outputs).find((file) => basename(file).startsWith(prefix));
+  if (found === undefined) throw new Error(`${prefix}* was not bundled`);
+  return found;
+}
+
+/** Lets browsers install the chat as an app. Returns the path of the file. */
+function writeManifest(target: string, icon: string): string {
+  const manifest = JSON.stringify({
+    id: '/',
+    name: 'Conclave',
+    start_url: '/',
+    scope: '/',
+    display: 'standalone',
+    background_color: '#14302b',
+    theme_color: '#14302b',
+    icons: [{ src: addressOf(icon), sizes: '512x512', type: 'image/png', purpose: 'any maskable' }],
+  });
+  const hash = createHash('sha256').update(manifest).digest('hex').slice(0, 8);
+  const path = join(target, 'assets', `app-${hash}.webmanifest`);
+  writeFileSync(path, manifest);
+  return path;
 }
 
 /** The service worker reads these links, too, to cache all files of the page. */

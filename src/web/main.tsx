@@ -1,9 +1,10 @@
 /** Entry point of the chat page. */
+import { browserPush } from './platform/push.ts';
 import './styles/page.css';
 import { render } from 'preact';
 import { seededRandom } from '../base/prng.ts';
 import { systemClock } from '../base/system-clock.ts';
-import { addressFor, loginLinkIn } from './model/route.ts';
+import { loginLinkIn } from './model/route.ts';
 import { ownAddress, parseSeeds } from './model/seeds.ts';
 import { browserLogin } from './platform/browser-login.ts';
 import { notify } from './platform/notifications.ts';
@@ -69,7 +70,8 @@ const app = App.open(
     tab: openKeyValueStore(() => sessionStorage),
     browser: openKeyValueStore(() => localStorage),
     claim: claimSession,
-    notify: (title, text, address) => notify(title, text, addressFor(address)),
+    notify,
+    push: browserPush,
   },
   { schedule: beforeNextFrame, startsAtLogin: link?.kind === 'reset' },
 );

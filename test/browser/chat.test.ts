@@ -12,7 +12,7 @@ const password = 'a long enough one';
 
 async function register(page: Page, name: string): Promise<void> {
   await page.getByRole('button', { name: 'Create account' }).click();
-  await page.getByLabel('Name').fill(name);
+  await page.getByLabel('Username').fill(name);
   await page.getByLabel('Password').fill(password);
   await page.getByRole('button', { name: 'Create account' }).click();
   await page.getByRole('navigation', { name: 'Conversations' }).waitFor();
@@ -22,7 +22,10 @@ async function register(page: Page, name: string): Promise<void> {
 async function jumpTo(page: Page, name: string): Promise<void> {
   await page.keyboard.press('Control+k');
   await page.keyboard.type(name);
-  await page.getByRole('option', { name }).first().waitFor();
+  await page
+    .getByRole('option', { name: name.replace(/^#/, '') })
+    .first()
+    .waitFor();
   await page.keyboard.press('Enter');
 }
 
@@ -54,7 +57,14 @@ function dialogsOf(page: Page, user: string): readonly DialogOpening[] {
         await press('Keyboard shortcuts');
       },
     },
-    { title: `Account: ${user}`, first: 'input', open: () => press(/, Account$/) },
+    {
+      title: `Account: ${user}`,
+      first: 'input',
+      open: async () => {
+        await press(/, Account$/);
+        await press('Profile and account');
+      },
+    },
   ];
 }
 
@@ -110,7 +120,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
     await page.getByRole('alert').filter({ hasText: 'falsch' }).waitFor();
     await page.keyboard.type('right');
     t.equal(
-      await page.getByLabel('Name').inputValue(),
+      await page.getByLabel('Benutzername').inputValue(),
       'nobody',
       'the password is not typed into the visible name field',
     );
@@ -124,7 +134,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
     await dan.context.grantPermissions(['notifications']);
     await dan.page.evaluate(refuseNotifications);
     await dan.page.getByRole('button', { name: 'Settings', exact: true }).click();
-    await dan.page.getByRole('checkbox', { name: 'Desktop notifications' }).check();
+    await dan.page.getByRole('checkbox', { name: 'Notifications' }).check();
     await dan.page.keyboard.press('Escape');
     await jumpTo(cleo.page, 'dan');
     await say(cleo.page, 'one tpyo');
@@ -153,7 +163,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
 
     await dan.page.getByRole('article').filter({ hasText: 'one typo' }).focus();
     await dan.page.keyboard.press('+');
-    await dan.page.getByRole('button', { name: '🎉' }).click();
+    await dan.page.getByRole('button', { name: 'tada' }).click();
     await cleo.page.getByRole('button', { name: '🎉 by dan' }).click();
     await dan.page.getByRole('button', { name: '🎉 by dan, cleo' }).waitFor();
     await cleo.page.keyboard.type('Right');
@@ -162,9 +172,15 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
       'even soRight',
       'also after a click on a reaction',
     );
+    await cleo.page.getByRole('article').filter({ hasText: 'one typo' }).hover();
     await cleo.page.getByRole('button', { name: 'React', exact: true }).click();
+    await cleo.page.keyboard.press('Escape');
     await cleo.page.keyboard.type('!');
-    await cleo.page.getByRole('button', { name: 'React', exact: true }).waitFor();
+    t.equal(
+      await cleo.page.locator('#composer').inputValue(),
+      'even soRight!',
+      'and after the emoji were closed',
+    );
     t.same(await violationsOf(dan.page), []);
 
     await until('the service worker notifies', patienceMs, () => dan.page.evaluate<boolean>(isNotified));
@@ -197,7 +213,6 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
       await row.locator('strong', { hasText: 'or never' }).waitFor();
       await row.hover();
       await page.getByRole('button', { name: 'React' }).click();
-      await page.getByRole('button', { name: 'More emoji' }).click();
       await page.keyboard.type('rocket');
       await page.getByRole('button', { name: 'rocket', exact: true }).waitFor();
       t.same(await violationsOf(page), [], 'axe: the emoji');
@@ -329,11 +344,13 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
 
       const row = gil.page.getByRole('article').filter({ hasText: 'something rude' });
       await row.hover();
-      await row.getByRole('button', { name: 'Delete' }).click();
+      await row.getByRole('button', { name: 'More actions' }).click();
+      await gil.page.getByRole('button', { name: 'Delete' }).click();
       await gil.page.getByRole('dialog').getByRole('button', { name: 'Yes' }).click();
       await hal.page.getByRole('article').getByText('This message was deleted.').waitFor();
 
       await gil.page.getByRole('button', { name: 'Group details' }).click();
+      await gil.page.getByRole('tab', { name: 'Settings' }).click();
       await gil.page.getByLabel('Group name').fill('lair');
       await gil.page.getByRole('button', { name: 'Rename' }).click();
       await gil.page.getByRole('dialog', { name: 'Group #lair' }).waitFor();

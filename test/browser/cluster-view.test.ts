@@ -61,7 +61,7 @@ await inBrowser({ label: 'cluster-view' }, async (env) => {
     ['the chat', '/'],
     ['the cluster view', path],
   ] as const) {
-    t.test(`first visit: ${name} loads less than 150 KiB`, async (t) => {
+    t.test(`first visit: ${name} loads less than 200 KiB`, async (t) => {
       const { page } = await env.open('about:blank');
       // The view keeps polling; later requests do not matter.
       const finished: Request[] = [];
@@ -73,7 +73,7 @@ await inBrowser({ label: 'cluster-view' }, async (env) => {
       const loaded = await Promise.all([...finished].map((request) => request.sizes()));
       const bytes = loaded.reduce((sum, size) => sum + size.responseBodySize + size.responseHeadersSize, 0);
       t.ok(loaded.length >= 3, 'the page, its script and its style');
-      t.ok(bytes > 0 && bytes <= 150 * 1024, `${bytes} bytes`);
+      t.ok(bytes > 0 && bytes <= 200 * 1024, `${bytes} bytes`);
       await page.close();
     });
   }

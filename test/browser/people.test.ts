@@ -90,13 +90,15 @@ await inBrowser({ label: 'people', nodes: 1 }, async (env) => {
     await page.getByLabel('Group name').fill('team');
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: 'Group details' }).click();
-    await page.getByLabel('New member').fill('eve');
+    await page.getByRole('combobox', { name: 'Add people' }).fill('eve');
+    await page.getByRole('option', { name: 'eve' }).waitFor();
     await page.keyboard.press('Enter');
     await page.getByText('eve is now a member.').waitFor();
-    await page.getByRole('link', { name: 'eve' }).waitFor();
+    await page.getByRole('button', { name: 'Remove eve' }).waitFor();
     await page.keyboard.press('Escape');
 
     await page.getByRole('button', { name: /, Account$/ }).click();
+    await page.getByRole('button', { name: 'Profile and account' }).click();
     await page.getByText('Passwords for other programs').click();
     await page.getByLabel('Program', { exact: true }).fill('irssi');
     await page.keyboard.press('Enter');

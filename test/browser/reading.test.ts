@@ -32,7 +32,7 @@ await inBrowser({ label: 'reading-pages' }, async (env) => {
     async (t) => {
       const { page, errors } = await env.open(env.url(1, '#/%23lobby'), { height: 600 });
       await page.getByRole('button', { name: 'Create account' }).click();
-      await page.getByLabel('Name').fill('ann');
+      await page.getByLabel('Username').fill('ann');
       await page.getByLabel('Password').fill('a long enough one');
       await page.getByRole('button', { name: 'Create account' }).click();
       await page.locator('#composer').waitFor();

@@ -1,7 +1,7 @@
 /** Measures the chat page: the time until it can be used, and scrolling through a long conversation in both directions. */
 import type { Page } from 'playwright-core';
 import { type Client, connect } from '../../../src/client/index.ts';
-import { logInOn, openConversation } from '../../../test/harness/chat-page.ts';
+import { logInOn } from '../../../test/harness/chat-page.ts';
 import { launchChromium } from '../../../test/harness/chromium.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 
@@ -18,6 +18,8 @@ export interface ScrollFigures extends ScrollMeasurement {
   readonly messages: number;
   /** From the navigation until the input field can be used. */
   readonly usableMs: number;
+  /** From the click on the conversation until the frame after its first page of messages. */
+  readonly openMs: number;
 }
 
 const password = 'a password to scroll by';
@@ -35,6 +37,18 @@ const watchTasks = `
   }).observe({ type: 'longtask', buffered: true });
 `;
 
+const timeOpening = `(async () => {
+  const began = performance.now();
+  document.querySelector('nav a[href="#/ann"]').click();
+  const isShown = () => document.querySelector('#messages[aria-busy=false] [data-sequence]') !== null;
+  while (!isShown()) {
+    if (performance.now() - began > ${giveUpMs}) throw new Error('the conversation did not open');
+    await new Promise(requestAnimationFrame);
+  }
+  await new Promise(requestAnimationFrame);
+  return performance.now() - began;
+})()`;
+
 export async function measureScroll(
   cluster: RealCluster,
   chromium: string,
@@ -50,11 +64,12 @@ export async function measureScroll(
     await page.addInitScript(watchTasks);
     const began = performance.now();
     await page.goto(`http://127.0.0.1:${cluster.nodes[0]?.httpPort}/`);
-    await page.getByLabel('Name').waitFor();
+    await page.getByLabel('Username').waitFor();
     const usableMs = performance.now() - began;
     await logInOn(page, 'ben', password);
-    await openConversation(page, 'ann');
-    return { messages, usableMs, ...(await scroll(page, seconds)) };
+    await page.getByRole('link', { name: /^ann/ }).waitFor();
+    const openMs = await page.evaluate<number>(timeOpening);
+    return { messages, usableMs, openMs, ...(await scroll(page, seconds)) };
   } finally {
     await browser.close();
   }

@@ -33,33 +33,49 @@ export class PictureTeam {
 
   /** Sends the messages that precede the first screenshot. */
   async chat(plan: FileSource): Promise<void> {
-    await this.#say('carla', '#lobby', 'Coffee machine on the second floor works again.');
+    const ann = this.#client('ann');
+    done(await ann.ask({ op: 'describe-group', group, topic: 'Our chat moves to our own machines' }));
+    done(await ann.ask({ op: 'create-group', group: 'hiring', private: true }));
+    for (const client of this.#clients.values())
+      done(await client.ask({ op: 'join-group', group: 'design', create: true }));
+    done(await this.#client('ben').ask({ op: 'set-status', emoji: '🔧', text: 'In the server room' }));
+    await this.#say('deniz', '#design', 'The new icons are ready for a look.');
+    await this.#say('ann', 'carla', 'Thanks for the cables!');
+    await this.#say('ann', 'ben', 'The key is at the front desk.');
     await this.#say('deniz', 'ann', 'Have you seen the offer for the second rack?');
-    const ask = await this.say(
-      'ann',
-      'Good morning! The three machines are wired. This is where they stand:',
+    await this.say('ann', 'Good morning! The **three machines** are wired:');
+    const { conversation, sequence } = done(await ann.sendFile(`#${group}`, plan));
+    done(await ann.ask({ op: 'pin', conversation, sequence }));
+    done(await ann.ask({ op: 'set-preferences', conversation, favourite: true }));
+    const question = await this.say('ben', 'What happens when somebody trips over a cable?');
+    const answer = await this.say(
+      'carla',
+      'The other two carry on:\n- they elect a leader\n- your page moves over\n- nothing is sent twice',
+      question,
     );
-    done(await this.#client('ann').sendFile(`#${group}`, plan));
-    await this.say('ben', 'Three of them, for a chat? What happens when somebody trips over a cable?');
-    const answer = await this.say('carla', 'Then the other two go on. Try it.', ask + 2);
-    await this.#react('ann', answer, '❤');
-    await this.#react('deniz', answer, '❤');
+    await this.#react('ben', answer, '👍');
+    await this.say(
+      'ann',
+      'You can rehearse it:\n```sh\n# real processes, under load\nconclave drill --kills 10\n```',
+      question,
+    );
     await this.say('deniz', '@ann shall we bring the whole team over on Monday?');
-    await this.say('ann', 'Monday it is. I send the invitations this afternoon.');
+    const decision = await this.say('ann', 'Monday it is. Invitations go out this afternoon.');
+    for (const person of ['ben', 'carla', 'deniz'] as const) await this.#react(person, decision, '🎉');
   }
 
   /** Sends to the group. Returns the sequence. */
-  async say(person: Person, text: string, replyTo?: number): Promise<number> {
-    return this.#say(person, `#${group}`, text, replyTo);
+  async say(person: Person, text: string, thread?: number): Promise<number> {
+    return this.#say(person, `#${group}`, text, thread);
   }
 
   async close(): Promise<void> {
     await Promise.all([...this.#clients.values()].map((client) => client.close()));
   }
 
-  async #say(person: Person, to: string, text: string, replyTo?: number): Promise<number> {
-    const options = replyTo === undefined ? {} : { replyTo };
-    const sent = done(await this.#client(person).send(to, text, options));
+  async #say(person: Person, to: string, text: string, thread?: number): Promise<number> {
+    const options = thread === undefined ? {} : { thread };
+    const sent = done(await this.#client(person).ask({ op: 'send', to, text, ...options }));
     if (to === `#${group}`) this.#conversation = sent.conversation;
     return sent.sequence;
   }

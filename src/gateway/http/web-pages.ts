@@ -91,6 +91,7 @@ function guardPage(reply: FastifyReply, origins: readonly string[]): void {
     "default-src 'none'",
     "script-src 'self'",
     "style-src 'self'",
+    "font-src 'self'",
     "img-src 'self' blob:",
     'media-src blob:',
     `connect-src ${["'self'", ...origins, ...sockets].join(' ')}`,
@@ -99,7 +100,7 @@ function guardPage(reply: FastifyReply, origins: readonly string[]): void {
     "form-action 'none'",
     "frame-ancestors 'none'",
     "require-trusted-types-for 'script'",
-    // It names one address, that of the service worker: see `src/web/platform/offline.ts`.
+    // It names one address, that of the service worker: see `src/web/platform/service-worker-registration.ts`.
     'trusted-types conclave-service-worker',
   ];
   void reply

@@ -1,7 +1,7 @@
 /** Explains a command, runs it after confirmation, and shows its outcome. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { Field, fieldText } from '../views/form.tsx';
+import { Field, fieldText } from '../views/controls/form.tsx';
 import { CommandForm } from './command-form.tsx';
 import type { NodeCommand, Outcome } from './commands.ts';
 import { Modal } from './modal.tsx';

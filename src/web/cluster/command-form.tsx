@@ -1,6 +1,6 @@
 /** The end of every dialog that runs a command: its outcome, and the buttons. */
 import type { ComponentChildren, JSX } from 'preact';
-import { Form } from '../views/form.tsx';
+import { Form } from '../views/controls/form.tsx';
 import type { Catalogue } from './texts/en.ts';
 
 interface Props {

@@ -1,7 +1,7 @@
 /** Login of an administrator. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { Field, Form } from '../views/form.tsx';
+import { Field, Form } from '../views/controls/form.tsx';
 import type { Catalogue } from './texts/en.ts';
 
 interface Props {

@@ -1,7 +1,7 @@
 /** The cluster view. */
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { Emblem } from '../views/icons.tsx';
+import { Emblem } from '../views/controls/icons.tsx';
 import type { AdminClient } from './admin-client.ts';
 import { type ClusterState, mergeReports } from './cluster-state.ts';
 import { CommandDialog } from './command-dialog.tsx';

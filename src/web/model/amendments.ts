@@ -1,4 +1,5 @@
 /** Edits, deletions and reactions. */
+
 import {
   type AmendedEntry,
   deletedMessageText,
@@ -6,10 +7,10 @@ import {
   type ReactionEntry,
 } from '../../protocol/requests.ts';
 import type { Conversation } from './conversations.ts';
+import { isWrittenBy } from './conversations.ts';
 import { findMessage, replaceMessage } from './message-window.ts';
-
-/** Reactions in the picker; messages may have others. */
-export const reactionChoices = ['👍', '❤️', '😄', '🎉', '👀', '✅', '🙏', '😮'] as const;
+import type { ThreadRoot } from './threads.ts';
+import { isShownIn } from './threads.ts';
 
 /** Ignores messages that are not loaded: they are loaded in their current form. */
 export function applyAmendment(conversation: Conversation, entry: AmendedEntry): Conversation {
@@ -36,7 +37,7 @@ function amended(message: MessageEntry, entry: AmendedEntry): MessageEntry {
   const { revision } = entry;
   if ('text' in entry) return { ...message, revision, text: entry.text, editedMs: entry.editedMs };
   if ('reactions' in entry) return { ...message, revision, reactions: entry.reactions };
-  const { file: _file, reactions: _reactions, editedMs: _editedMs, ...rest } = message;
+  const { file: _file, reactions: _reactions, editedMs: _editedMs, buttons: _buttons, ...rest } = message;
   return { ...rest, revision, text: deletedMessageText, deleted: true };
 }
 
@@ -45,16 +46,20 @@ export function hasReacted({ users }: ReactionEntry, me: string): boolean {
 }
 
 /** Authors can edit their text messages. */
-export function mayEdit({ from, deleted, file }: MessageEntry, me: string): boolean {
-  return from === me && deleted !== true && file === undefined;
+export function mayEdit(message: MessageEntry, me: string): boolean {
+  return isWrittenBy(message, me) && message.deleted !== true && message.file === undefined;
 }
 
-/** Authors can delete their messages, group owners any. */
-export function mayDelete({ from, deleted }: MessageEntry, me: string, isOwner: boolean): boolean {
-  return (from === me || isOwner) && deleted !== true;
+/** Authors can delete their messages, owners and moderators any. */
+export function mayDelete({ from, deleted }: MessageEntry, me: string, canModerate: boolean): boolean {
+  return (from === me || canModerate) && deleted !== true;
 }
 
 /** The message that the up arrow edits. */
-export function lastEditable({ window }: Conversation, me: string): MessageEntry | null {
-  return window.messages.findLast((message) => mayEdit(message, me)) ?? null;
+export function lastEditable(
+  { window }: Conversation,
+  me: string,
+  thread: ThreadRoot = null,
+): MessageEntry | null {
+  return window.messages.findLast((message) => isShownIn(thread, message) && mayEdit(message, me)) ?? null;
 }

@@ -1,18 +1,34 @@
 /** The state of the chat page. */
-import type { Conversations } from './conversations.ts';
+
+import type { GroupEntry, MemberEntry, MessageEntry } from '../../protocol/requests.ts';
+import type { Conversation, Conversations } from './conversations.ts';
+import { replaceConversation } from './conversations.ts';
+import type { Directory } from './directory.ts';
 import type { FailoverStatus } from './failover.ts';
 import type { Outbox } from './outbox.ts';
 import { noOwnership, type Ownership } from './ownership.ts';
 import type { Typing } from './presence.ts';
+import type { Overview } from './route.ts';
+import type { FollowedThread, OpenThread, ThreadRoot } from './threads.ts';
 
 export type Phase = 'starting' | 'login' | 'chat';
 export type LanguageChoice = 'system' | 'en' | 'de';
 export type ThemeChoice = 'system' | 'light' | 'dark';
+/** Notifications while no page is open: `plain` ones name neither sender nor text. */
+export type PushChoice = 'off' | 'plain' | 'content';
 
 export interface Settings {
   readonly language: LanguageChoice;
   readonly theme: ThemeChoice;
   readonly notifies: boolean;
+  readonly playsSound: boolean;
+  readonly push: PushChoice;
+  /** The user has accepted or declined the offer of notifications. */
+  readonly hasAnsweredOffer: boolean;
+  /** Keys of the collapsed sections of the list. */
+  readonly collapsed: readonly string[];
+  /** The latest first. */
+  readonly recentEmoji: readonly string[];
 }
 
 export interface MessagePlace {
@@ -20,26 +36,39 @@ export interface MessagePlace {
   readonly sequence: number;
 }
 
+export type GroupTab = 'members' | 'about' | 'settings' | 'webhooks';
+
 export type Dialog =
-  | { readonly kind: 'jump' }
-  /** `group`: prefilled name. */
+  /** `text`: prefilled. */
+  | { readonly kind: 'jump'; readonly text?: string }
   | { readonly kind: 'new-group'; readonly group?: string }
   | { readonly kind: 'join-group'; readonly group: string; readonly closed: boolean }
-  | { readonly kind: 'group'; readonly group: string }
-  | { readonly kind: 'account' }
-  | { readonly kind: 'settings' }
-  | { readonly kind: 'help' }
+  | { readonly kind: 'join-by-link'; readonly conversation: string; readonly code: string }
+  /** Of the open group. */
+  | { readonly kind: 'group'; readonly tab: GroupTab }
+  | { readonly kind: 'conversation-menu' | 'section'; readonly conversation: string }
+  | { readonly kind: 'person'; readonly name: string }
+  | { readonly kind: 'new-conversation' | 'invite' | 'pins' | 'search' }
+  | { readonly kind: 'own-menu' | 'status' | 'account' | 'settings' | 'help' }
   | ({ readonly kind: 'delete-message' } & MessagePlace)
-  /** `message`: to react to; null: the composer. */
-  | { readonly kind: 'emoji'; readonly message: MessagePlace | null }
-  | { readonly kind: 'search' }
-  | { readonly kind: 'image'; readonly name: string; readonly address: string };
+  | { readonly kind: 'message-menu'; readonly message: MessageEntry; readonly thread: ThreadRoot }
+  | { readonly kind: 'reaction'; readonly message: MessageEntry }
+  | { readonly kind: 'emoji'; readonly thread: ThreadRoot }
+  | { readonly kind: 'gallery'; readonly message: MessageEntry };
 
-/** What the composer sends. */
+/** What a composer sends. `thread` says which composer. */
 export type ComposerMode =
   | { readonly kind: 'new' }
-  | { readonly kind: 'reply'; readonly sequence: number }
-  | { readonly kind: 'edit'; readonly sequence: number };
+  | { readonly kind: 'reply' | 'edit'; readonly sequence: number; readonly thread: ThreadRoot };
+
+/** What is loaded only for the open conversation. */
+export interface Details {
+  readonly members: readonly MemberEntry[];
+  readonly pins: readonly MessageEntry[];
+  readonly commands: readonly { readonly name: string; readonly description: string }[];
+}
+
+export const noDetails: Details = { members: [], pins: [], commands: [] };
 
 export interface AppState {
   readonly phase: Phase;
@@ -52,15 +81,23 @@ export interface AppState {
   readonly conversations: Conversations;
   readonly isListLoaded: boolean;
   readonly openId: string | null;
+  readonly details: Details;
+  /** Shown instead of a conversation. */
+  readonly overview: Overview | null;
+  readonly thread: OpenThread | null;
+  readonly followedThreads: readonly FollowedThread[];
+  readonly people: Directory;
+  /** All groups that the user can see, by conversation id. */
+  readonly groups: ReadonlyMap<string, GroupEntry>;
+  /** A message has arrived that deserves a notification. */
+  readonly offersNotifications: boolean;
   /** The page's URL names a group that does not exist. */
   readonly isUnknownGroup: boolean;
   readonly ownership: Ownership;
   readonly loading: { readonly older: boolean; readonly newer: boolean };
   readonly composerMode: ComposerMode;
   /** A message to scroll to when its conversation opens. */
-  readonly scrollTarget: { readonly conversation: string; readonly sequence: number } | null;
-  /** Incremented to scroll to the newest message of the open conversation. */
-  readonly newestRequests: number;
+  readonly scrollTarget: (MessagePlace & { readonly thread: ThreadRoot }) | null;
   readonly outbox: Outbox;
   readonly online: ReadonlySet<string>;
   readonly typing: Typing;
@@ -72,7 +109,16 @@ export interface AppState {
   readonly settings: Settings;
 }
 
-export const defaultSettings: Settings = { language: 'system', theme: 'system', notifies: false };
+export const defaultSettings: Settings = {
+  language: 'system',
+  theme: 'system',
+  notifies: false,
+  playsSound: true,
+  push: 'off',
+  hasAnsweredOffer: false,
+  collapsed: [],
+  recentEmoji: ['👍', '✅', '👀', '❤️', '😄', '🎉', '🙏', '😮'],
+};
 
 export function initialState(settings: Settings): AppState {
   return {
@@ -85,12 +131,18 @@ export function initialState(settings: Settings): AppState {
     conversations: new Map(),
     isListLoaded: false,
     openId: null,
+    details: noDetails,
+    overview: null,
+    thread: null,
+    followedThreads: [],
+    people: new Map(),
+    groups: new Map(),
+    offersNotifications: false,
     isUnknownGroup: false,
     ownership: noOwnership,
     loading: { older: false, newer: false },
     composerMode: { kind: 'new' },
     scrollTarget: null,
-    newestRequests: 0,
     outbox: [],
     online: new Set(),
     typing: new Map(),
@@ -99,4 +151,25 @@ export function initialState(settings: Settings): AppState {
     error: null,
     settings,
   };
+}
+
+export function selectOpen({ openId, conversations }: AppState): Conversation | null {
+  return openId === null ? null : (conversations.get(openId) ?? null);
+}
+
+/** Whether the user owns or moderates the open group. */
+export function selectCanModerate({ details, me }: AppState): boolean {
+  return details.members.some(({ name, owner, moderator }) => name === me && (owner || moderator === true));
+}
+
+/** Returns the same state if the conversation is unknown or unchanged. */
+export function changeConversation(
+  state: AppState,
+  id: string,
+  change: (known: Conversation) => Conversation,
+): AppState {
+  const known = state.conversations.get(id);
+  if (known === undefined) return state;
+  const next = change(known);
+  return next === known ? state : { ...state, conversations: replaceConversation(state.conversations, next) };
 }

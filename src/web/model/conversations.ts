@@ -1,12 +1,26 @@
 /** The list of conversations, and how messages, read marks and reloads change it. */
+
 import { isGroupAddress } from '../../base/addresses.ts';
 import type { ConversationEntry, MessageEntry } from '../../protocol/requests.ts';
+import { deletedAccountName } from '../../protocol/requests.ts';
+import { mentionsUser } from './message-text.ts';
 import { appendReceived, emptyWindow, type MessageWindow, newestWindow } from './message-window.ts';
+import { countReply } from './threads.ts';
 
 export interface Progress {
   readonly delivered: number;
   readonly read: number;
 }
+
+export type Preferences = NonNullable<ConversationEntry['preferences']>;
+
+const noPreferences: Preferences = {
+  notify: 'default',
+  favourite: false,
+  section: '',
+  hiddenAt: 0,
+  unreadFrom: 0,
+};
 
 export interface Conversation {
   /** The cluster's id; `to:ADDRESS` until the first message. */
@@ -14,11 +28,17 @@ export interface Conversation {
   readonly kind: 'direct' | 'group' | 'lobby';
   /** Address to send to. */
   readonly name: string;
+  /** The other members of a group without a name; otherwise null. */
+  readonly people: readonly string[] | null;
+  readonly preferences: Preferences;
   readonly lastSequence: number;
   readonly lastIndex: number;
   /** The user's read mark. */
   readonly read: number;
+  /** Without replies in threads. */
   readonly unread: number;
+  /** Valid while `unread` is positive. */
+  readonly firstUnread: number;
   /** An unread message mentions the user. */
   readonly isMentioned: boolean;
   /** Sequences that all other members have received and read; null if unknown. */
@@ -43,10 +63,13 @@ export function newConversation(address: string, id = `to:${address}`): Conversa
     id,
     kind: addressKind(address),
     name: address,
+    people: null,
+    preferences: noPreferences,
     lastSequence: 0,
     lastIndex: 0,
     read: 0,
     unread: 0,
+    firstUnread: 1,
     isMentioned: false,
     others: null,
     window: emptyWindow,
@@ -61,19 +84,45 @@ export function sortConversations(conversations: Conversations): readonly Conver
   );
 }
 
-/** As the list shows them: groups with the lobby, then people. */
-export function listConversations(conversations: Conversations): {
-  readonly groups: readonly Conversation[];
-  readonly people: readonly Conversation[];
-} {
-  const sorted = sortConversations(conversations);
-  return {
-    groups: sorted.filter(({ kind }) => kind !== 'direct'),
-    people: sorted.filter(({ kind }) => kind === 'direct'),
-  };
+/** The cluster knows the conversation by this id. */
+export function isStored({ id }: Conversation): boolean {
+  return !id.startsWith('to:');
 }
 
+/** A conversation with a deleted account has no address, only an id. */
+export function addressOrId({ id, name }: Conversation): string {
+  return name === deletedAccountName ? id : name;
+}
+
+/** With one person or several, as opposed to named groups and the lobby. */
+export function isPersonal({ kind, people }: Conversation): boolean {
+  return kind === 'direct' || people !== null;
+}
+
+/** Includes what the user has marked as unread. */
+export function unreadCount({ unread, preferences: { unreadFrom }, window }: Conversation): number {
+  if (unreadFrom === 0) return unread;
+  const marked = window.messages.filter(
+    ({ sequence, thread }) => sequence >= unreadFrom && thread === undefined,
+  );
+  return Math.max(1, unread, marked.length);
+}
+
+/** Null: everything is read. */
+export function firstUnreadOf(conversation: Conversation): number | null {
+  const {
+    unread,
+    read,
+    firstUnread,
+    preferences: { unreadFrom },
+  } = conversation;
+  const first = unread > 0 ? Math.max(read + 1, firstUnread) : null;
+  return unreadFrom > 0 ? Math.min(unreadFrom, first ?? unreadFrom) : first;
+}
+
+/** `address` may be an id, which unlike any name has a colon. */
 export function findByAddress(conversations: Conversations, address: string): Conversation | null {
+  if (address.includes(':')) return conversations.get(address) ?? null;
   const wanted = address.toLowerCase();
   for (const conversation of conversations.values()) {
     if (conversation.name.toLowerCase() === wanted) return conversation;
@@ -85,21 +134,27 @@ export function findByAddress(conversations: Conversations, address: string): Co
 export function mergeList(known: Conversations, entries: readonly ConversationEntry[]): Conversations {
   const next = new Map<string, Conversation>();
   for (const entry of entries) {
-    const { conversation: id, kind, name, lastSequence, lastIndex, read, unread, others } = entry;
+    const { conversation: id, kind, name, lastSequence, lastIndex, read, others } = entry;
     const old = known.get(id) ?? known.get(`to:${name}`);
     const { window, marker, isMentioned } = old ?? newConversation(name);
     const last = Math.max(lastSequence, old?.lastSequence ?? 0);
     const seen = Math.max(read, old?.read ?? 0);
+    // The page counts better if the list lacks the newest messages, and in a lobby without a read mark, where nodes do not count.
+    const isBehind = last > lastSequence || (kind === 'lobby' && read === 0);
+    const counted = isBehind && old !== undefined && old.unread > entry.unread ? old : entry;
     // Messages read since the request was sent are not unread again.
-    const left = Math.min(unread, last - seen);
+    const left = Math.min(counted.unread, last - seen);
     next.set(id, {
       id,
       kind,
       name,
+      people: entry.people ?? null,
+      preferences: entry.preferences ?? noPreferences,
       lastSequence: last,
       lastIndex: Math.max(lastIndex, old?.lastIndex ?? 0),
       read: seen,
       unread: left,
+      firstUnread: counted.firstUnread ?? read + 1,
       isMentioned: isMentioned && left > 0,
       others: latestProgress(old?.others ?? null, others),
       window: markIncomplete(window, last),
@@ -130,7 +185,7 @@ export function findRenamedGroups(
 }
 
 /** Messages were missed: marks the end of the window as incomplete. */
-function markIncomplete(window: MessageWindow, lastSequence: number): MessageWindow {
+export function markIncomplete(window: MessageWindow, lastSequence: number): MessageWindow {
   const last = window.messages.at(-1)?.sequence ?? 0;
   return last === 0 || last >= lastSequence ? window : { ...window, hasNewer: true };
 }
@@ -154,6 +209,11 @@ export function addressOfMessage({ from, to }: Pick<MessageEntry, 'from' | 'to'>
   return from === me ? to : from;
 }
 
+/** What a webhook sends in its owner's name is news to the owner, too. */
+export function isWrittenBy({ from, via }: MessageEntry, me: string): boolean {
+  return from === me && via === undefined;
+}
+
 export function applyMessage(known: Conversations, arrival: ReceivedMessage): Conversations {
   const { message, me, isSeen, isMentioned } = arrival;
   const address = addressOfMessage(message, me);
@@ -162,9 +222,12 @@ export function applyMessage(known: Conversations, arrival: ReceivedMessage): Co
   if (begun !== undefined) next.delete(begun.id);
   const old = known.get(message.conversation) ?? begun ?? newConversation(address);
   const isNew = message.sequence > old.lastSequence;
-  const isOwn = message.from === me;
-  const counts = isNew && !isOwn && !isSeen && message.sequence > old.read;
-  const read = isOwn || isSeen ? Math.max(old.read, message.sequence) : old.read;
+  const isOwn = isWrittenBy(message, me);
+  const isReply = message.thread !== undefined;
+  const isUnread = !isReply && !isOwn && !isSeen && message.sequence > old.read;
+  // After a login, messages arrive that the list has counted already.
+  const counts = isNew && isUnread;
+  const read = (isOwn && !isReply) || isSeen ? Math.max(old.read, message.sequence) : old.read;
   next.set(message.conversation, {
     ...old,
     id: message.conversation,
@@ -173,16 +236,18 @@ export function applyMessage(known: Conversations, arrival: ReceivedMessage): Co
     lastIndex: Math.max(old.lastIndex, message.index),
     read,
     unread: read > old.read ? 0 : old.unread + (counts ? 1 : 0),
-    isMentioned: read <= old.read && (old.isMentioned || (counts && isMentioned)),
-    others: isOwn ? old.others : progressFromReply(old, message),
-    window: windowAfter(old, message),
+    firstUnread: counts && old.unread === 0 ? message.sequence : old.firstUnread,
+    isMentioned: read <= old.read && (old.isMentioned || (isUnread && isMentioned)),
+    others: isOwn || isReply || message.via !== undefined ? old.others : progressFromReply(old, message),
+    window: countReply(windowAfter(old, message), message),
   });
   return next;
 }
 
 /** If nothing is loaded, older messages exist unless this is the first one. */
 function windowAfter(conversation: Conversation, message: MessageEntry): MessageWindow {
-  const { window } = conversation;
+  const { window, lastSequence } = conversation;
+  if (window.messages.length === 0 && message.sequence < lastSequence) return window;
   if (window.messages.length > 0 || message.sequence === 1) return appendReceived(window, message);
   return newestWindow([message], 1);
 }
@@ -210,10 +275,20 @@ export function applyReadMark(conversation: Conversation, sequence: number): Con
   return { ...conversation, read, unread, isMentioned: conversation.isMentioned && unread > 0 };
 }
 
+/** `newest`: the last messages, loaded for the list. They show whether the user was mentioned while no page was open. */
+export function applyPreview(conversation: Conversation, newest: MessageWindow, me: string): Conversation {
+  const { lastSequence, unread, read } = conversation;
+  const mentions = ({ sequence, thread, from, text }: MessageEntry): boolean =>
+    sequence > read && thread === undefined && from !== me && mentionsUser(text, me);
+  return {
+    ...conversation,
+    window: markIncomplete(newest, lastSequence),
+    isMentioned: conversation.isMentioned || (unread > 0 && newest.messages.some(mentions)),
+  };
+}
+
 export function withMarker(conversation: Conversation): Conversation {
-  const { unread, read, lastSequence } = conversation;
-  const first = Math.max(read + 1, lastSequence - unread + 1);
-  return { ...conversation, marker: unread > 0 ? first : null };
+  return { ...conversation, marker: firstUnreadOf(conversation) };
 }
 
 export function replaceConversation(known: Conversations, conversation: Conversation): Conversations {

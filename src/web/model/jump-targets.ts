@@ -1,50 +1,60 @@
 /** Results of the jump dialog: known conversations, then people, then groups to join. */
-import type { GroupEntry, UserEntry } from '../../protocol/requests.ts';
-import { type Conversations, lobbyAddress, sortConversations } from './conversations.ts';
+
+import type { GroupEntry } from '../../protocol/requests.ts';
+import {
+  type Conversations,
+  isPersonal,
+  lobbyAddress,
+  sortConversations,
+  unreadCount,
+} from './conversations.ts';
+import type { Directory } from './directory.ts';
+import { foldText } from './directory.ts';
 
 export type JumpTarget =
   | { readonly kind: 'open'; readonly address: string; readonly title: string; readonly unread: number }
-  | { readonly kind: 'join'; readonly name: string; readonly closed: boolean }
+  | { readonly kind: 'join'; readonly name: string; readonly closed: boolean; readonly topic: string }
   | { readonly kind: 'create'; readonly name: string };
 
 export interface JumpQuery {
   readonly text: string;
   readonly me: string;
   readonly conversations: Conversations;
-  readonly people: readonly UserEntry[];
+  readonly people: Directory;
   readonly groups: readonly GroupEntry[];
-  /** Name of the lobby in the user's language. */
-  readonly lobby: string;
+  readonly titleOf: (address: string) => string;
 }
 
 const maxTargets = 40;
 const groupName = /^[A-Za-z0-9_-]{1,32}$/;
 
 export function findTargets(question: JumpQuery): readonly JumpTarget[] {
-  const { text, me, conversations, people, groups, lobby } = question;
-  const wanted = text.replace(/^[@#]/, '').toLowerCase();
-  const fits = (name: string): boolean => name.toLowerCase().includes(wanted);
+  const { text, me, conversations, people, groups, titleOf } = question;
+  const wanted = foldText(text.replace(/^[@#]/, ''));
+  const fits = (name: string): boolean => foldText(name).includes(wanted);
   const seen = new Set<string>();
   const targets: JumpTarget[] = [];
-  const open = (address: string, title: string, unread: number): void => {
+  const open = (address: string, unread = 0): void => {
     if (seen.has(address)) return;
     seen.add(address);
-    targets.push({ kind: 'open', address, title, unread });
+    targets.push({ kind: 'open', address, title: titleOf(address), unread });
   };
-  for (const { name, unread } of sortConversations(conversations)) {
-    if (text.startsWith(name.startsWith('#') ? '@' : '#')) continue;
-    const title = name === lobbyAddress ? lobby : name;
-    if (fits(title) || fits(name)) open(name, title, unread);
+  for (const conversation of sortConversations(conversations)) {
+    const { name, people: others } = conversation;
+    if (text.startsWith(isPersonal(conversation) ? '#' : '@')) continue;
+    if (fits(titleOf(name)) || (others ?? [name]).some(fits)) open(name, unreadCount(conversation));
   }
   if (!text.startsWith('#')) {
-    for (const { name } of people) if (name !== me && fits(name)) open(name, name, 0);
+    for (const { name, displayName = '' } of people.values()) {
+      if (name !== me && (fits(name) || fits(displayName))) open(name);
+    }
   }
   if (!text.startsWith('@')) {
-    if (fits(lobby) || fits(lobbyAddress)) open(lobbyAddress, lobby, 0);
-    for (const { name, closed, joined } of groups) {
-      if (!fits(name) || seen.has(`#${name}`)) continue;
-      if (joined) open(`#${name}`, `#${name}`, 0);
-      else targets.push({ kind: 'join', name, closed });
+    if (fits(lobbyAddress)) open(lobbyAddress);
+    for (const { name, closed, joined, unnamed, topic = '' } of groups) {
+      if (unnamed === true || !fits(name) || seen.has(`#${name}`)) continue;
+      if (joined) open(`#${name}`);
+      else targets.push({ kind: 'join', name, closed, topic });
     }
     const isTaken = groups.some(({ name }) => name.toLowerCase() === wanted);
     if (wanted !== '' && !isTaken && groupName.test(wanted) && text.startsWith('#')) {
@@ -59,5 +69,5 @@ export function findTargets(question: JumpQuery): readonly JumpTarget[] {
 
 function nameOf(target: JumpTarget): string | null {
   if (target.kind === 'create') return null;
-  return target.kind === 'open' ? target.title.replace(/^#/, '') : target.name;
+  return target.kind === 'open' ? target.address.replace(/^#/, '') : target.name;
 }

@@ -33,12 +33,15 @@ const markdown = new Marked({
   tokenizer: { html: off, tag: off, code: off, lheading: off, def: off, url: off },
 });
 
+/** Most messages are one line without any of these, and need no parser. */
+const mayHaveMarkup = /[*_~`[<\\\n\r]|^\s*[-+>#\d]/;
+
 /** Deeper levels stay as they were written. */
 const deepest = 8;
 
 /** `me`: the reader, for `parseText`. */
 export function parseMarkdown(text: string, me = ''): readonly Block[] {
-  const tokens = tokensOf(text);
+  const tokens = mayHaveMarkup.test(text) ? tokensOf(text) : [];
   // Markdown drops spaces and empty lines, with which people align text.
   if (tokens.every(isPlain)) return [{ kind: 'paragraph', parts: parseText(text, me) }];
   return blocksOf(tokens, me, 0);
@@ -47,6 +50,27 @@ export function parseMarkdown(text: string, me = ''): readonly Block[] {
 /** The text without its markup, for places with a single line. */
 export function plainText(text: string): string {
   return textIn(parseMarkdown(text));
+}
+
+/** The text with its emphasis, for a single line. */
+export function parseLine(text: string): readonly Inline[] {
+  return parseMarkdown(text).flatMap((block): readonly Inline[] => [
+    ...('parts' in block
+      ? block.parts
+      : [{ kind: block.kind === 'code' ? 'code' : 'text', text: textOf(block) } as const]),
+    { kind: 'text', text: ' ' },
+  ]);
+}
+
+/** The address to show a preview of: the first link in a paragraph. */
+export function firstLinkIn(text: string): string | null {
+  const leaves = (part: Inline): readonly TextPart[] =>
+    'parts' in part ? part.parts.flatMap(leaves) : [part];
+  return (
+    parseLine(text)
+      .flatMap(leaves)
+      .find((part) => part.kind === 'link')?.address ?? null
+  );
 }
 
 function tokensOf(text: string): readonly Token[] {
@@ -139,7 +163,7 @@ function inlineOf(token: Token, me: string, depth: number): readonly Inline[] {
         return [{ kind: 'text', text: '\n' }];
       case 'link':
       case 'image':
-        return [linkOf(token as Tokens.Link)];
+        return [linkOf({ ...(token as Tokens.Link), text: inlineText(inlinesOf(children, me, depth + 1)) })];
     }
   }
   return parseText(token.raw, me);

@@ -6,13 +6,13 @@ const isJoined = new RegExp(`[${joined}]`, 'u');
 const inName = String.raw`[\p{L}\p{M}\p{N}]`;
 /** `@` in ASCII and full width. After a word of another script it belongs to an email address: `joe@example.org`. */
 const opening = `(?<![@＠﹫]|(?![${joined}])${inName}_*)[@＠﹫]`;
-const atCaret = new RegExp(`${opening}(${inName}{0,20})$`, 'u');
+const atCaret = new RegExp(`${opening}((?:${inName}|[._-]){0,32})$`, 'u');
 
-/** Pattern source with one group: the letters after an `@`, which begin with a name. */
-export const mentionPattern = `${opening}(${inName}{2,})(?!${inName}|_+${inName})`;
+/** Pattern source with one group: the letters after an `@`, which begin with a name. Punctuation counts only inside of a name. */
+export const mentionPattern = `${opening}(${inName}(?:${inName}|[._-]+[A-Za-z0-9])+)`;
 
 /** A name uses only one of these scripts, as the server requires. */
-const scripts = [/\p{Script=Latin}/u, /\p{Script=Greek}/u, /\p{Script=Cyrillic}/u, isJoined] as const;
+const scripts = [/[\p{Script=Latin}0-9]/u, /\p{Script=Greek}/u, /\p{Script=Cyrillic}/u, isJoined] as const;
 const longestName = 40;
 
 /** Length of the name at the start of `letters`: a name in `wanted`, else everything up to the next script. */
@@ -24,11 +24,6 @@ export function nameLength(letters: string, wanted: readonly string[]): number {
     ends.find((end) => isOtherScript(letters, end)) ??
     letters.length
   );
-}
-
-/** Recognizes email addresses such as `山田@example.org`. */
-export function isInAddress(before: string, after: string): boolean {
-  return isJoined.test(before) && /^[.-][A-Za-z0-9]/.test(after);
 }
 
 /** Normalizes width and case for comparison. */

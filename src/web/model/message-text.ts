@@ -1,7 +1,7 @@
 /**
  * Splits text into links, mentions, code and the rest. Each part becomes a text node. Runs in linear time.
  */
-import { isInAddress, mentionPattern, nameLength, normalizeName } from './mentions.ts';
+import { mentionPattern, nameLength, normalizeName } from './mentions.ts';
 
 export type TextPart =
   | { readonly kind: 'text'; readonly text: string }
@@ -21,7 +21,7 @@ const pattern = new RegExp(
   'gu',
 );
 /** Mentions everyone in a group. */
-const everyone = 'all';
+export const everyone = 'all';
 
 /** `me`: the reader, whose name is found even if text follows it without a space. */
 export function parseText(text: string, me = ''): readonly TextPart[] {
@@ -31,13 +31,11 @@ export function parseText(text: string, me = ''): readonly TextPart[] {
     if (end > at) parts.push({ kind: 'text', text: visible(text.slice(at, end)) });
   };
   for (const match of text.matchAll(pattern)) {
-    const [whole, block, code, link, letters] = match;
+    const [whole, block, code, link] = match;
     const source = block ?? code;
     const part = source === undefined ? null : codeOf(source);
     const end = match.index + whole.length;
-    const isMail =
-      letters !== undefined && isInAddress(text.charAt(match.index - 1), text.slice(end, end + 2));
-    const found = part ?? (link !== undefined ? linkOf(link) : isMail ? null : mentionOf(whole, me));
+    const found = part ?? (link !== undefined ? linkOf(link) : mentionOf(whole, me));
     if (found === null) continue;
     plain(match.index);
     parts.push(found);
@@ -86,8 +84,10 @@ function visible(text: string): string {
   });
 }
 
-/** Whether the text mentions the user, or everyone. */
+/** Whether the text mentions the user or everyone, or begins with `name:` or `name,` as is usual in IRC. */
 export function mentionsUser(text: string, me: string): boolean {
+  const [, addressed] = /^([\w.-]+)[:,](?:\s|$)/.exec(text) ?? [];
+  if (addressed?.toLowerCase() === normalizeName(me)) return true;
   const wanted = [normalizeName(me), everyone];
   return parseText(text, me).some((part) => part.kind === 'mention' && wanted.includes(part.name));
 }

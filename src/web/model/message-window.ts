@@ -88,11 +88,15 @@ export function trimWindow(window: MessageWindow, limit: number): MessageWindow 
   return { messages: window.messages.slice(-limit), hasOlder: true, hasNewer: false };
 }
 
+/** A binary search, because the messages of a thread have gaps. */
 function placeOf({ messages }: MessageWindow, sequence: number): number | null {
-  const first = messages[0]?.sequence;
-  if (first === undefined) return null;
-  const at = sequence - first;
-  return messages[at]?.sequence === sequence ? at : null;
+  let [low, high] = [0, messages.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((messages[middle]?.sequence ?? sequence) < sequence) low = middle + 1;
+    else high = middle;
+  }
+  return messages[low]?.sequence === sequence ? low : null;
 }
 
 /** A full response may have older messages before it. */

@@ -5,7 +5,12 @@
 import type { ErrorCode } from '../../base/errors.ts';
 
 export type OutboxBody =
-  | { readonly kind: 'text'; readonly text: string; readonly replyTo: number | null }
+  | {
+      readonly kind: 'text';
+      readonly text: string;
+      readonly replyTo: number | null;
+      readonly manner?: 'action';
+    }
   | {
       readonly kind: 'file';
       readonly name: string;
@@ -25,10 +30,15 @@ export type OutboxState =
   /** The session ended before the answer: the message may exist. */
   | { readonly kind: 'unknown' };
 
-export interface OutboxEntry {
+export interface Destination {
+  readonly to: string;
+  /** Sequence of the root, for a reply in a thread. */
+  readonly thread?: number;
+}
+
+export interface OutboxEntry extends Destination {
   /** Unique on this device. */
   readonly key: string;
-  readonly to: string;
   readonly body: OutboxBody;
   readonly madeMs: number;
   /** Request number in the session, once sent. */
@@ -68,11 +78,11 @@ export function entriesToSend(outbox: Outbox): Outbox {
   ];
 }
 
-interface OwnMessage {
+interface OwnMessage extends Destination {
   readonly conversation: string;
   readonly sequence: number;
-  readonly to: string;
   readonly text: string;
+  readonly file?: { readonly bytes: number };
 }
 
 /**
@@ -84,11 +94,12 @@ export function applyOwnMessage(outbox: Outbox, message: OwnMessage): Outbox {
   if (held !== undefined) return removeEntry(outbox, held.key);
   if (outbox.some(({ to, claimed }) => to === message.to && claimed === message.sequence)) return outbox;
   const same = outbox.find(
-    ({ to, state, body, claimed }) =>
+    ({ to, thread, state, body, claimed }) =>
       to === message.to &&
+      thread === message.thread &&
       claimed === null &&
       state.kind === 'sent' &&
-      (body.kind === 'file' || body.text === message.text),
+      (body.kind === 'file' ? body.bytes === message.file?.bytes : body.text === message.text),
   );
   return same === undefined ? outbox : updateEntry(outbox, same.key, { claimed: message.sequence });
 }

@@ -3,7 +3,7 @@ export interface OwnerChange {
   readonly owner: string;
   /** Sequence of the last message before the change. */
   readonly after: number;
-  /** SuggestionList of the webhooks that the user took over. */
+  /** Names of the webhooks that the user took over. */
   readonly webhooks: readonly string[];
 }
 

@@ -1,4 +1,8 @@
 /** URL fragments of the page: the open conversation, so that back, forward and bookmarks work, and links to the login page. */
+
+import { lobbyName } from '../../base/addresses.ts';
+import type { MessageEntry } from '../../protocol/requests.ts';
+
 const conversationMark = '#/';
 const invitationMark = '#invite=';
 const resetMark = '#reset=';
@@ -14,12 +18,65 @@ export type LoginLink =
   | { readonly kind: 'reset'; readonly code: string }
   | { readonly kind: 'sign-in-failed'; readonly reason: SignInFailure };
 
+export type Overview = 'unread' | 'threads';
+
+export interface ConversationRoute {
+  readonly kind: 'conversation';
+  /** Or the id of the conversation, which is the same for all members and survives renaming. */
+  readonly address: string;
+  readonly thread?: number | undefined;
+  /** A message to show. */
+  readonly sequence?: number | undefined;
+}
+
+export type Route =
+  | ConversationRoute
+  | { readonly kind: 'list' | Overview }
+  | { readonly kind: 'join'; readonly conversation: string; readonly code: string };
+
 export function addressFor(conversation: string): string {
   return `${conversationMark}${encodeURIComponent(conversation)}`;
 }
 
-export function conversationIn(hash: string): string | null {
-  return valueAfter(conversationMark, hash);
+export function routeToMessage({
+  conversation,
+  sequence,
+  thread,
+}: Pick<MessageEntry, 'conversation' | 'sequence' | 'thread'>): Route {
+  // The id of the lobby could be the name of a user.
+  return {
+    kind: 'conversation',
+    address: conversation === lobbyName ? `#${lobbyName}` : conversation,
+    thread,
+    sequence,
+  };
+}
+
+export function hashOf(route: Route): string {
+  switch (route.kind) {
+    case 'conversation': {
+      const thread = route.thread === undefined ? '' : `/thread/${route.thread}`;
+      const message = route.sequence === undefined ? '' : `/${route.sequence}`;
+      return addressFor(route.address) + thread + message;
+    }
+    case 'join':
+      return `#join=${route.conversation}/${route.code}`;
+    case 'list':
+      return conversationMark;
+    case 'unread':
+    case 'threads':
+      return `#${route.kind}`;
+  }
+}
+
+export function routeIn(hash: string): Route {
+  const text = valueAfter('#', hash) ?? '';
+  if (text === 'unread' || text === 'threads') return { kind: text };
+  const [, conversation, code = ''] = /^join=([^/]+)\/(\w*)/.exec(text) ?? [];
+  if (conversation !== undefined) return { kind: 'join', conversation, code };
+  const [, address, ...numbers] = /^\/([^/]+)(?:\/thread\/(\d{1,15}))?(?:\/(\d{1,15}))?/.exec(text) ?? [];
+  const [thread, sequence] = numbers.map((digits) => Number(digits) || undefined);
+  return address === undefined ? { kind: 'list' } : { kind: 'conversation', address, thread, sequence };
 }
 
 /** Browsers do not send the fragment to servers, so codes stay secret. */

@@ -26,7 +26,7 @@ export class RowHeights {
   setKeys(keys: readonly string[]): void {
     if (this.#measured.size > maxMeasured) this.#measured.clear();
     this.#keys = keys;
-    this.#heights = Float64Array.from(keys, (key) => this.#measured.get(key) ?? this.#estimate(key));
+    this.#heights = new Float64Array(keys.map((key) => this.#measured.get(key) ?? this.#estimate(key)));
     this.#sums = new Float64Array(keys.length + 1);
     for (let at = 1; at <= keys.length; at++) {
       this.#sums[at] = (this.#sums[at] ?? 0) + (this.#heights[at - 1] ?? 0);

@@ -21,7 +21,7 @@ interface Anchor {
 }
 
 /** Pixels rendered above and below the viewport. */
-const overscan = 600;
+const overscan = 400;
 /** Distance in pixels that still counts as the end. */
 const endTolerance = 32;
 

@@ -1,6 +1,9 @@
-/** Serves the pages from cached copies while their node is down. Stores no user data. */
+/** Serves the pages from cached copies while their node is down, and shows pushed messages. Stores no user data. */
+
 import { type PageClients, showConversation } from './notification-click.ts';
 import { copyFor, PageCopies } from './page-copies.ts';
+import type { PushPayload } from './push-notice.ts';
+import { noticeOfPush } from './push-notice.ts';
 
 /** Service worker types: TypeScript's `webworker` library conflicts with `dom`. */
 interface LifetimeEvent extends Event {
@@ -13,12 +16,17 @@ interface RequestEvent extends LifetimeEvent {
 interface NotificationEvent extends LifetimeEvent {
   readonly notification: Notification;
 }
+interface PushEvent extends LifetimeEvent {
+  readonly data: { json(): PushPayload } | null;
+}
 interface WorkerScope {
+  readonly registration: ServiceWorkerRegistration;
   readonly clients: PageClients;
   readonly location: Location;
   addEventListener(type: 'install' | 'message', listener: (event: LifetimeEvent) => void): void;
   addEventListener(type: 'fetch', listener: (event: RequestEvent) => void): void;
   addEventListener(type: 'notificationclick', listener: (event: NotificationEvent) => void): void;
+  addEventListener(type: 'push', listener: (event: PushEvent) => void): void;
   skipWaiting(): Promise<void>;
 }
 
@@ -44,8 +52,20 @@ scope.addEventListener('fetch', (event) => {
   event.waitUntil(answer.then(() => copies.settled()));
 });
 
-// On Android, notifications come from this worker.
+// Browsers end a subscription whose messages show nothing.
+scope.addEventListener('push', (event) => {
+  if (event.data !== null) event.waitUntil(showPushed(event.data.json()));
+});
+
 scope.addEventListener('notificationclick', (event) => {
   event.notification.close();
   event.waitUntil(showConversation(scope.clients, String(event.notification.data)));
 });
+
+async function showPushed(payload: PushPayload): Promise<void> {
+  const { title, text, tag, hash } = noticeOfPush(payload, navigator.language);
+  // An open page may have announced the message already.
+  const shown = (await scope.registration.getNotifications({ tag })).find(({ data }) => data === hash);
+  const options = { body: shown?.body ?? text, tag, renotify: shown === undefined, data: hash };
+  await scope.registration.showNotification(shown?.title ?? title, options);
+}

@@ -1,10 +1,12 @@
-/** The browser's login over HTTP: a cookie that scripts cannot read, from which each tab derives its own session. */
+/** The browser's login over HTTP: a cookie that scripts cannot read, from which each tab derives its own session. Also the requests that use the cookie. */
+
 import { type ErrorCode, errorTable } from '../../base/errors.ts';
+import type { Success } from '../../protocol/operations.ts';
 import type { BrowserLogin, LoginResult, SignInProvider } from '../session/ports.ts';
 import { browserSecrets } from './ports.ts';
 
 const root = '/api/v1';
-/** Timeouts. A login takes longer because of its password hash. */
+/** Timeouts. A login takes longer because of its password hash, a preview because of another server. */
 const changeMs = 15_000;
 const readMs = 5_000;
 
@@ -12,10 +14,11 @@ type Answer =
   | { readonly kind: 'fine'; readonly body: Readonly<Record<string, unknown>> }
   | Exclude<LoginResult, { readonly kind: 'logged-in' }>;
 
+type PreviewAnswer = Omit<Extract<Success, { readonly op: 'preview' }>, 'op'>;
+
 export const browserLogin: BrowserLogin = {
-  async register(user, password, invitation) {
-    const code = invitation === '' ? {} : { invitation };
-    const answer = await ask('POST', '/accounts', { user, password, ...code });
+  async register(user, password, extras) {
+    const answer = await ask('POST', '/accounts', { user, password, ...extras });
     return answer.kind === 'fine' ? this.logIn(user, password) : answer;
   },
 
@@ -43,6 +46,24 @@ export const browserLogin: BrowserLogin = {
   },
 };
 
+/** The code of an invitation for `uses` new accounts, valid for a week. Only administrators get one. */
+export async function createInvitation(
+  uses: number,
+): Promise<{ readonly code: string } | { readonly error: ErrorCode }> {
+  const current = await ask('GET', '/sessions/current');
+  const answer =
+    current.kind === 'fine' ? await ask('POST', '/invitations', { uses }, current.body.csrfToken) : current;
+  if (answer.kind === 'fine') return { code: String(answer.body.code) };
+  return { error: answer.kind === 'refused' ? answer.code : 'UNAVAILABLE' };
+}
+
+/** Over HTTP, because the socket leaves out larger images. Null: no answer. */
+export async function fetchPreview(url: string): Promise<PreviewAnswer | 'off' | null> {
+  const answer = await ask('GET', `/preview?${new URLSearchParams({ url })}`);
+  if (answer.kind === 'refused' && answer.code === 'NOT_IMPLEMENTED') return 'off';
+  return answer.kind === 'fine' ? (answer.body as PreviewAnswer) : null;
+}
+
 function isProvider(value: unknown): value is SignInProvider {
   const { id, name } = toRecord(value);
   return typeof id === 'string' && typeof name === 'string';
@@ -67,7 +88,7 @@ async function ask(method: string, path: string, body?: object, csrfToken?: unkn
       body: body === undefined ? null : JSON.stringify(body),
       credentials: 'same-origin',
       redirect: 'error',
-      signal: AbortSignal.timeout(method === 'GET' ? readMs : changeMs),
+      signal: AbortSignal.timeout(method === 'GET' && !path.startsWith('/preview') ? readMs : changeMs),
     });
     const content = answer.status === 204 ? {} : toRecord(await answer.json());
     return answer.ok ? { kind: 'fine', body: content } : refusalIn(answer.status, content);

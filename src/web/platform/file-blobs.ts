@@ -22,15 +22,16 @@ const playableTypes: ReadonlySet<string> = new Set([
   'audio/ogg',
   'audio/wav',
   'audio/webm',
+  'audio/x-m4a',
+  'audio/x-wav',
   'video/mp4',
+  'video/quicktime',
   'video/webm',
 ]);
 /** Larger ones are only saved, since they are played from memory. */
 const maxPlayableBytes = 100 * MIB;
 /** Larger images have no preview. */
 const maxPreviewBytes = 12 * MIB;
-/** Previews kept in memory; the oldest is dropped first. */
-const maxPreviews = 60;
 
 export function isPreviewable({ type, bytes }: Pick<FileEntry, 'type' | 'bytes'>): boolean {
   return previewTypes.has(type) && bytes <= maxPreviewBytes;
@@ -40,22 +41,8 @@ export function isPlayable({ type, bytes }: FileEntry): boolean {
   return playableTypes.has(type) && bytes <= maxPlayableBytes;
 }
 
-const previews = new Map<string, Promise<string | null>>();
-
-/** Blob URL of the image, or null if the download fails. */
-export function loadPreview(client: Client, file: FileEntry): Promise<string | null> {
-  const known = previews.get(file.manifest);
-  if (known !== undefined) return known;
-  const made = fetchBlob(client, file).then((blob) => (blob === null ? null : URL.createObjectURL(blob)));
-  previews.set(file.manifest, made);
-  const [oldest] = previews;
-  if (previews.size > maxPreviews && oldest !== undefined) {
-    previews.delete(oldest[0]);
-    void oldest[1].then((address) => {
-      if (address !== null) URL.revokeObjectURL(address);
-    });
-  }
-  return made;
+export function isPdf({ type, bytes }: FileEntry): boolean {
+  return type === 'application/pdf' && bytes <= maxPlayableBytes;
 }
 
 /** The blob has a type that browsers show or play, or one that they only save. */
@@ -73,7 +60,7 @@ export async function fetchBlob(
     onProgress,
   );
   if (outcome.kind !== 'fetched') return null;
-  const isShown = previewTypes.has(file.type) || playableTypes.has(file.type);
+  const isShown = previewTypes.has(file.type) || playableTypes.has(file.type) || isPdf(file);
   const type = isShown ? file.type : 'application/octet-stream';
   return new Blob(pieces, { type });
 }
@@ -95,4 +82,26 @@ export function toFileSource(file: File): FileSource {
     bytes: file.size,
     read: async (from, to) => new Uint8Array(await file.slice(from, to).arrayBuffer()),
   };
+}
+
+/** Side of a profile picture. As JPEG, even noise of this size stays below the cluster's limit. */
+const picturePixels = 192;
+
+/** The centre of the image as a small JPEG in base64, without the camera's metadata. Null: not an image. */
+export async function toProfilePicture(file: File): Promise<string | null> {
+  const image = await createImageBitmap(file).catch(() => null);
+  const canvas = Object.assign(document.createElement('canvas'), {
+    width: picturePixels,
+    height: picturePixels,
+  });
+  const context = canvas.getContext('2d');
+  if (image === null || context === null) return null;
+  const scale = picturePixels / Math.min(image.width, image.height);
+  const [width, height] = [image.width * scale, image.height * scale];
+  context.fillStyle = 'white';
+  context.fillRect(0, 0, picturePixels, picturePixels);
+  context.imageSmoothingQuality = 'high';
+  context.drawImage(image, (picturePixels - width) / 2, (picturePixels - height) / 2, width, height);
+  image.close();
+  return canvas.toDataURL('image/jpeg', 0.85).split(',')[1] ?? null;
 }

@@ -14,6 +14,10 @@ export async function registerServiceWorker(): Promise<void> {
   // Unavailable over plain HTTP, except on localhost.
   if (!('serviceWorker' in navigator)) return;
   try {
+    // The worker reports clicks on its notifications.
+    navigator.serviceWorker.onmessage = ({ data }: MessageEvent<unknown>) => {
+      if (typeof data === 'string') location.hash = data;
+    };
     const registration = await navigator.serviceWorker.register(trusted(workerPath));
     setInterval(() => registration.active?.postMessage('refresh'), refreshMs);
   } catch {

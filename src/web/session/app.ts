@@ -3,26 +3,14 @@
  */
 
 import type { Client } from '../../client/client.ts';
-import type { FileSource } from '../../client/ports.ts';
-import type { Outcome, Session } from '../../client/types.ts';
-import type { AmendmentRequest } from '../../protocol/operations.ts';
+import type { Outcome, RegistrationExtras, Session } from '../../client/types.ts';
 import type { Reply } from '../../protocol/requests.ts';
+import type { Dialog } from '../model/app-state.ts';
 import { type AppState, type ComposerMode, initialState } from '../model/app-state.ts';
-import { plainText } from '../model/markdown.ts';
-import type { AccessTokens } from './access-tokens.ts';
+import type { Destination } from '../model/outbox.ts';
 import { ChatSession } from './chat-session.ts';
-import type { Groups } from './groups.ts';
 import { ownershipKey } from './ownership-tracker.ts';
-import type { People } from './people.ts';
-import type {
-  Attention,
-  BrowserLogin,
-  KeyValueStore,
-  LoginResult,
-  SessionPorts,
-  SignInProvider,
-} from './ports.ts';
-import type { NewMessage } from './reader.ts';
+import type { BrowserLogin, KeyValueStore, LoginResult, SessionPorts, SignInProvider } from './ports.ts';
 import { readSettings, SettingsStore } from './settings-store.ts';
 import { type Schedule, Store } from './store.ts';
 
@@ -95,12 +83,12 @@ export class App {
     return this.#acceptLogin(result);
   }
 
-  async register(user: string, password: string, invitation: string): Promise<Reply> {
-    const result = await this.#ports.browserLogin.register(user, password, invitation);
+  async register(user: string, password: string, extras: RegistrationExtras): Promise<Reply> {
+    const result = await this.#ports.browserLogin.register(user, password, extras);
     if (result.kind === 'logged-out') return this.#loginWithoutCookie(user, password);
     if (result.kind !== 'unreachable') return this.#acceptLogin(result);
     const chat = this.#createChat(null);
-    const outcome = await chat.client.register(user, password, invitation === '' ? {} : { invitation });
+    const outcome = await chat.client.register(user, password, extras);
     chat.close();
     return outcome.kind === 'receipt' ? this.#loginWithoutCookie(user, password) : outcome;
   }
@@ -120,9 +108,10 @@ export class App {
   }
 
   async logout(): Promise<void> {
-    const chat = this.#activeChat;
+    const chat = this.chat;
     // Ending the browser's login ends this session too; do not report it as lost.
     this.#isLoggingOut = true;
+    await chat.notifier.endPush();
     if ((await this.#endLogin()) !== 'ended') await chat.client.logout();
     chat.sender.clearStorage();
     chat.close();
@@ -131,7 +120,7 @@ export class App {
   }
 
   async deleteAccount(): Promise<Outcome<'delete'>> {
-    const chat = this.#activeChat;
+    const chat = this.chat;
     const outcome = await chat.client.deleteAccount(this.store.state.me);
     if (outcome.kind === 'receipt') {
       chat.sender.clearStorage();
@@ -143,42 +132,8 @@ export class App {
 
   // ——— conversations
 
-  open(address: string): Promise<void> {
-    return this.#activeChat.reader.open(address);
-  }
-
-  close(): void {
-    this.#chat?.reader.leave();
-  }
-
-  setAttention(attention: Attention): void {
-    this.#chat?.reader.setAttention(attention);
-  }
-
-  loadOlder(): Promise<void> {
-    return this.#activeChat.reader.loadOlder();
-  }
-
-  loadNewer(): Promise<void> {
-    return this.#activeChat.reader.loadNewer();
-  }
-
-  jumpToNewest(): Promise<void> {
-    return this.#activeChat.reader.jumpToNewest();
-  }
-
-  jumpTo(sequence: number): Promise<boolean> {
-    return this.#activeChat.reader.jumpTo(sequence);
-  }
-
-  /** Scrolls to the message when its conversation opens. */
-  setScrollTarget(conversation: string, sequence: number): void {
-    this.store.set({ scrollTarget: { conversation, sequence } });
-  }
-
-  /** Scrolls to the newest message of the open conversation. */
-  showNewest(): void {
-    this.store.update((state) => ({ ...state, newestRequests: state.newestRequests + 1 }));
+  showDialog(dialog: Dialog): void {
+    this.store.set({ dialog });
   }
 
   setComposerMode(composerMode: ComposerMode): void {
@@ -188,34 +143,17 @@ export class App {
   // ——— messages
 
   /** `followsFiles`: after the files that were sent to this address. False: the outbox is full. */
-  sendText(to: string, text: string, followsFiles = false): boolean {
+  sendText(destination: Destination, text: string, followsFiles = false): boolean {
     const { composerMode } = this.store.state;
-    const replyTo = composerMode.kind === 'reply' ? composerMode.sequence : null;
-    const isAccepted = this.#activeChat.sender.sendText(to, text, replyTo, followsFiles);
-    if (isAccepted) {
-      this.store.set({ composerMode: { kind: 'new' } });
-      this.showNewest();
-    }
+    const isQuoting = composerMode.kind === 'reply' && destination.thread === undefined;
+    const isAccepted = this.chat.sender.sendText(
+      destination,
+      text,
+      isQuoting ? composerMode.sequence : null,
+      followsFiles,
+    );
+    if (isAccepted && isQuoting) this.setComposerMode({ kind: 'new' });
     return isAccepted;
-  }
-
-  /** Changes, deletes or reacts to a message. */
-  amend(request: AmendmentRequest): Promise<Reply> {
-    return this.#activeChat.client.request(request);
-  }
-
-  sendFile(to: string, source: FileSource): boolean {
-    const isAccepted = this.#activeChat.sender.sendFile(to, source);
-    if (isAccepted) this.showNewest();
-    return isAccepted;
-  }
-
-  sendAgain(key: string): void {
-    this.#activeChat.sender.resend(key);
-  }
-
-  discard(key: string): void {
-    this.#activeChat.sender.discard(key);
   }
 
   /** Whether the page can be closed without losing anything. */
@@ -234,22 +172,10 @@ export class App {
   // ——— parts of the active session
 
   get client(): Client {
-    return this.#activeChat.client;
+    return this.chat.client;
   }
 
-  get people(): People {
-    return this.#activeChat.people;
-  }
-
-  get groups(): Groups {
-    return this.#activeChat.groups;
-  }
-
-  get tokens(): AccessTokens {
-    return this.#activeChat.tokens;
-  }
-
-  get #activeChat(): ChatSession {
+  get chat(): ChatSession {
     if (this.#chat === null) throw new Error('not logged in');
     return this.#chat;
   }
@@ -258,9 +184,7 @@ export class App {
     const chat: ChatSession = new ChatSession(this.#ports, this.store, session, {
       onLoggedIn: (user) => this.#loggedIn(chat, user),
       onSessionLost: () => void this.#sessionLost(chat),
-      onNewMessage: (message) => this.#newMessage(message),
       onRenamed: (before, after) => this.settings.moveDraft(before, after),
-      onUnknownGroup: (address) => void this.#offerToJoin(chat, address),
     });
     return chat;
   }
@@ -313,6 +237,7 @@ export class App {
     if (isNew) void this.#ports.claim(session.id);
     this.store.set({ phase: 'chat', me: user, loginReason: null });
     void chat.start(user);
+    if (isNew) void chat.notifier.updatePush();
   }
 
   /** The session of this tab ended. Starts another one if the browser is still logged in. */
@@ -339,6 +264,8 @@ export class App {
   #showLogin(reason: AppState['loginReason']): void {
     this.#chat = null;
     this.#removeSession();
+    // The next user of this browser must not get the messages of this one.
+    void this.#ports.push.unsubscribe();
     const { settings, me } = this.store.state;
     // Logging out removes the user's data from the browser.
     if (reason === null) {
@@ -346,34 +273,6 @@ export class App {
       this.#ports.browser.set(ownershipKey(me), null);
     }
     this.store.set({ ...initialState(settings), phase: 'login', loginReason: reason });
-  }
-
-  /** Offers to join the group if it exists. */
-  async #offerToJoin(chat: ChatSession, address: string): Promise<void> {
-    const name = address.slice(1).toLowerCase();
-    const isStillWanted = (): boolean => chat === this.#chat && this.store.state.openId === null;
-    const outcome = await chat.client.groups();
-    // Whether the group exists is unknown.
-    if (outcome.kind !== 'receipt') return;
-    const group = outcome.value.groups.find((entry) => entry.name.toLowerCase() === name);
-    // The user joined on another device, and the event has not arrived yet.
-    if (group?.joined === true) await chat.reader.list();
-    if (!isStillWanted()) return;
-    const { conversations, dialog } = this.store.state;
-    if (group === undefined) this.store.set({ isUnknownGroup: true });
-    else if (conversations.has(group.conversation)) await this.open(`#${group.name}`);
-    else if (dialog === null) {
-      this.store.set({ dialog: { kind: 'join-group', group: group.name, closed: group.closed } });
-    }
-  }
-
-  #newMessage({ message, address, isSeen, isMentioned }: NewMessage): void {
-    const { openId, settings } = this.store.state;
-    const text = plainText(message.text);
-    if (openId === message.conversation) this.store.set({ announced: `${message.from}: ${text}` });
-    const isDirect = address === message.from;
-    if (isSeen || !(isDirect || isMentioned) || !settings.notifies) return;
-    this.#ports.notify(isDirect ? message.from : `${message.from} · ${address}`, text, address);
   }
 
   #storeSession(session: StoredSession): void {

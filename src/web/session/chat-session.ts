@@ -1,4 +1,5 @@
 /** One session with the cluster: the client, and what sends and receives with it. */
+
 import type { Timer } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import { Client } from '../../client/client.ts';
@@ -7,13 +8,18 @@ import type { Session } from '../../client/types.ts';
 import type { AppState } from '../model/app-state.ts';
 import { FailoverMonitor } from '../model/failover.ts';
 import { AccessTokens } from './access-tokens.ts';
+import { DetailsLoader } from './details-loader.ts';
 import { Groups } from './groups.ts';
+import { Notifier } from './notifier.ts';
+import { Organizer } from './organizer.ts';
 import { OwnershipTracker } from './ownership-tracker.ts';
 import { People } from './people.ts';
 import type { SessionPorts } from './ports.ts';
 import { type NewMessage, Reader } from './reader.ts';
+import { Router } from './router.ts';
 import { Sender } from './sender.ts';
 import type { Store } from './store.ts';
+import { ThreadReader } from './thread-reader.ts';
 
 /** How long the result of a failover is shown. */
 const resultMs = 8_000;
@@ -27,11 +33,8 @@ export interface ChatSessionHooks {
   readonly onLoggedIn: (user: string) => void;
   /** The session is not logged in, or no longer. */
   readonly onSessionLost: () => void;
-  readonly onNewMessage: (arrived: NewMessage) => void;
   /** A group was renamed. */
   readonly onRenamed: (before: string, after: string) => void;
-  /** The user opened a group without being a member. */
-  readonly onUnknownGroup: (address: string) => void;
 }
 
 export class ChatSession {
@@ -41,6 +44,11 @@ export class ChatSession {
   readonly people: People;
   readonly groups: Groups;
   readonly tokens: AccessTokens;
+  readonly threads: ThreadReader;
+  readonly organizer: Organizer;
+  readonly router: Router;
+  readonly notifier: Notifier;
+  readonly details: DetailsLoader;
   readonly #ownership: OwnershipTracker;
   readonly #ports: SessionPorts;
   readonly #store: Store<AppState>;
@@ -68,19 +76,44 @@ export class ChatSession {
     });
     this.client = client;
     this.sender = new Sender({ client, store, ports, onUnknown: () => this.#failover.addUnknownOutcome() });
-    this.reader = new Reader({ client, store, ...hooks });
+    const reader = new Reader({
+      client,
+      store,
+      onRenamed: hooks.onRenamed,
+      onNewMessage: (arrived) => void this.#receive(arrived),
+      onUnknownGroup: (address) => void this.router.offerToJoin(address),
+    });
+    this.reader = reader;
+    this.threads = new ThreadReader(client, store);
+    this.organizer = new Organizer(client, store, reader);
+    this.router = new Router({ client, store, reader, threads: this.threads, organizer: this.organizer });
+    this.notifier = new Notifier(client, store, ports);
+    this.details = new DetailsLoader(client, store);
     this.people = new People(client, store, clock);
-    this.groups = new Groups(client, this.reader);
+    this.groups = new Groups({ client, store, reader, details: this.details });
     this.tokens = new AccessTokens({ client, secrets: ports.secrets, digest: ports.digest });
     this.#ownership = new OwnershipTracker({ client, store, storage: ports.browser });
   }
 
+  /** Call on every connection: loads what only transient events report. */
   async start(user: string): Promise<void> {
     this.#scheduleRefresh();
     this.sender.release(user);
-    this.people.start();
-    await this.reader.list();
-    await this.#ownership.start(user);
+    await Promise.all([
+      this.people.start(),
+      this.reader.list(),
+      this.groups.list(),
+      this.threads.list(),
+      this.details.reload(),
+    ]);
+    await Promise.all([this.#ownership.start(user), this.organizer.countUnreadInLobby()]);
+  }
+
+  async #receive(arrived: NewMessage): Promise<void> {
+    const { message, isNews } = arrived;
+    this.people.learn([message.from]);
+    const reply = message.thread === undefined ? null : await this.threads.receive(arrived, message.thread);
+    if (isNews) this.notifier.announce({ ...arrived, ...reply });
   }
 
   #scheduleRefresh(): void {
@@ -97,6 +130,7 @@ export class ChatSession {
     this.sender.stop();
     this.#timer?.cancel();
     this.people.stop();
+    this.details.stop();
     void this.client.close();
   }
 
@@ -117,6 +151,8 @@ export class ChatSession {
         this.#hooks.onLoggedIn(status.user);
         return;
       case 'leader':
+        // Reads may have failed while there was no leader.
+        if (this.#store.state.leader === null && this.client.user !== null) void this.start(this.client.user);
         this.#store.set({ leader: status.leader });
         void this.#awaitAnswers();
         return;

@@ -1,9 +1,12 @@
-/** Presence and typing notices. Not stored. */
+/** The directory of people, presence and typing notices. */
+
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Client } from '../../client/client.ts';
-import type { ClientEvent } from '../../client/types.ts';
-import type { UserEntry } from '../../protocol/requests.ts';
+import type { ClientEvent, RequestOf } from '../../client/types.ts';
+import type { PersonEntry } from '../../protocol/requests.ts';
+import { deletedAccountName } from '../../protocol/requests.ts';
 import type { AppState } from '../model/app-state.ts';
+import { withPeople } from '../model/directory.ts';
 import { addTyping, applyPresence, removeTyping } from '../model/presence.ts';
 import type { Store } from './store.ts';
 
@@ -11,8 +14,12 @@ import type { Store } from './store.ts';
 const typingMs = 5_000;
 /** Minimum interval between own typing notices. */
 const minNoticeMs = 2_500;
+/** People loaded at the start; others are added when they appear or are searched for. */
+const maxListed = 10_000;
+/** Unknown people whose profiles one event may request. */
+const maxLookups = 20;
 
-type PeopleClient = Pick<Client, 'onEvent' | 'watch' | 'typing' | 'users' | 'search'>;
+type PeopleClient = Pick<Client, 'onEvent' | 'watch' | 'typing' | 'search' | 'ask'>;
 
 export class People {
   readonly #client: PeopleClient;
@@ -20,8 +27,6 @@ export class People {
   readonly #clock: Clock;
   readonly #timers = new Map<string, Timer>();
   #noticeSentMs = Number.NEGATIVE_INFINITY;
-  /** The latest full list from the cluster. */
-  #allUsers: readonly UserEntry[] = [];
 
   constructor(client: PeopleClient, store: Store<AppState>, clock: Clock) {
     this.#client = client;
@@ -30,8 +35,9 @@ export class People {
     client.onEvent((event) => this.#received(event));
   }
 
-  start(): void {
-    void this.#client.watch();
+  async start(): Promise<void> {
+    await this.#load({ limit: maxListed });
+    await this.#client.watch();
   }
 
   stop(): void {
@@ -47,27 +53,47 @@ export class People {
     void this.#client.typing(address);
   }
 
-  /** Users known without a request, for immediate suggestions. */
-  get known(): readonly UserEntry[] {
-    const listed = new Set(this.#allUsers.map(({ name }) => name));
-    const others = [...this.#store.state.online].filter((name) => !listed.has(name));
-    return [...this.#allUsers, ...others.map((name) => ({ name, online: true }))];
+  /** Adds the people whose user names begin so to the directory. */
+  async find(beginning: string): Promise<void> {
+    const pattern = beginning.replace(/[*?@#]/g, '');
+    const outcome = pattern === '' ? null : await this.#client.search(pattern);
+    if (outcome?.kind === 'receipt') this.learn(outcome.value.users.map(({ name }) => name));
   }
 
-  /** Finds users by the beginning of their names. */
-  async find(beginning: string): Promise<readonly UserEntry[]> {
-    const pattern = beginning.replace(/[*?]/g, '');
-    const outcome = pattern === '' ? await this.#client.users() : await this.#client.search(pattern);
-    if (outcome.kind !== 'receipt') return [];
-    const { users } = outcome.value;
-    if (pattern === '') this.#allUsers = users;
-    return users;
+  /** Adds people who registered after the directory was loaded. */
+  learn(names: readonly string[]): void {
+    const { people } = this.#store.state;
+    const unknown = names
+      .filter((name) => name !== deletedAccountName && !people.has(name.toLowerCase()))
+      .slice(0, maxLookups);
+    this.#add(unknown.map((name) => ({ name })));
+    for (const user of unknown) void this.#load({ user });
+  }
+
+  async #load(range: Omit<RequestOf<'people'>, 'op'>): Promise<void> {
+    const before = this.#store.state.people;
+    const outcome = await this.#client.ask({ op: 'people', ...range });
+    if (outcome.kind !== 'receipt') return;
+    const { people } = this.#store.state;
+    // An event that arrived during the request is newer than the response.
+    this.#add(
+      outcome.value.people.filter(
+        ({ name }) => people.get(name.toLowerCase()) === before.get(name.toLowerCase()),
+      ),
+    );
+  }
+
+  #add(people: readonly PersonEntry[]): void {
+    if (people.length > 0) this.#store.set({ people: withPeople(this.#store.state.people, people) });
   }
 
   #received(event: ClientEvent): void {
     if (event.ev === 'presence') {
       const { users, complete = false } = event;
       this.#store.update((state) => ({ ...state, online: applyPresence(state.online, users, complete) }));
+      this.learn(users.map(({ name }) => name));
+    } else if (event.ev === 'changed' && event.what === 'person') {
+      this.#add([event.person]);
     } else if (event.ev === 'typing' && event.user !== this.#store.state.me) {
       this.#showTyping(event.conversation, event.user);
     }

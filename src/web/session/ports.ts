@@ -5,13 +5,13 @@ import type { ErrorCode } from '../../base/errors.ts';
 import type { Random } from '../../base/prng.ts';
 import type { Dialer, Digest, FilePorts, Secrets } from '../../client/ports.ts';
 import type { ServerAddress } from '../../client/server-pool.ts';
-import type { Session } from '../../client/types.ts';
+import type { RegistrationExtras, RequestOf, Session } from '../../client/types.ts';
 
 /** A string store. Failed writes (full disk, private window) are ignored: no entry is the only copy of anything. */
 export interface KeyValueStore {
   get(name: string): string | null;
   set(name: string, value: string | null): void;
-  /** SuggestionList with this prefix. */
+  /** Names with this prefix. */
   names(prefix: string): readonly string[];
 }
 
@@ -35,7 +35,7 @@ export interface SignInProvider {
  * page.
  */
 export interface BrowserLogin {
-  register(user: string, password: string, invitation: string): Promise<LoginResult>;
+  register(user: string, password: string, extras: RegistrationExtras): Promise<LoginResult>;
   logIn(user: string, password: string): Promise<LoginResult>;
   /** Derives a session for the user logged in to this browser. */
   resume(): Promise<LoginResult>;
@@ -61,7 +61,25 @@ export interface SessionPorts {
   /** Claims the session for this tab. False: another tab uses it, because a duplicated tab copies the storage. */
   readonly claim: (session: string) => Promise<boolean>;
   /** Shows a desktop notification. */
-  readonly notify: (title: string, text: string, address: string) => void;
+  readonly notify: (notice: Notice, playsSound: boolean) => void;
+  readonly push: PushService;
+}
+
+export interface Notice {
+  readonly title: string;
+  readonly text: string;
+  /** A notification replaces an earlier one with the same tag, from any tab or from Web Push. */
+  readonly tag: string;
+  /** URL fragment that a click opens. */
+  readonly hash: string;
+}
+
+/** The browser's side of Web Push. */
+export interface PushService {
+  /** `key`: the cluster's public key. Null: the browser refuses. */
+  subscribe(key: string): Promise<Pick<RequestOf<'subscribe-push'>, 'endpoint' | 'p256dh' | 'auth'> | null>;
+  /** Returns the endpoint that has ended, if any. */
+  unsubscribe(): Promise<string | null>;
 }
 
 /** What the user can see. */

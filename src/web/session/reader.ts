@@ -1,18 +1,24 @@
 /** Receives messages, loads history and sends read marks. */
+
 import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
-import type { AmendedEntry } from '../../protocol/requests.ts';
-import { deletedAccountName, type MessageEntry } from '../../protocol/requests.ts';
-import { applyAmendment, applyAmendments } from '../model/amendments.ts';
+import type { MessageEntry } from '../../protocol/requests.ts';
+import { applyAmendment } from '../model/amendments.ts';
 import type { AppState } from '../model/app-state.ts';
+import { changeConversation, selectOpen } from '../model/app-state.ts';
 import {
   addressOfMessage,
+  addressOrId,
   applyMessage,
+  applyPreview,
   applyProgress,
   applyReadMark,
   type Conversation,
   findByAddress,
   findRenamedGroups,
+  firstUnreadOf,
+  isWrittenBy,
+  markIncomplete,
   mergeList,
   newConversation,
   replaceConversation,
@@ -31,23 +37,25 @@ import {
 } from '../model/message-window.ts';
 import { applyOwnMessage } from '../model/outbox.ts';
 import { removeTyping } from '../model/presence.ts';
+import { LateChanges } from './late-changes.ts';
 import type { Attention } from './ports.ts';
+import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 
 /** Messages per history request. */
 const messagesPerPage = 100;
 const messagesAround = 40;
-/** Conversations whose last message is loaded for the list. */
-const maxPreviews = 40;
 /** Messages that stay loaded when a conversation is closed. */
 const maxClosedMessages = 200;
-/** Limit of amendments remembered while history requests are pending. */
-const maxAmendments = 1_000;
+/** Conversations whose last message is loaded for the list. */
+const maxPreviews = 40;
+/** Unread messages of each of them that are searched for mentions. */
+const maxPreviewMessages = 50;
 
-/** A new message from another user. */
 export interface NewMessage {
   readonly message: MessageEntry;
-  readonly address: string;
+  /** From another user, and not known from the list. */
+  readonly isNews: boolean;
   /** It is visible, and so counts as read. */
   readonly isSeen: boolean;
   readonly isMentioned: boolean;
@@ -66,13 +74,10 @@ export interface ReaderOptions {
 export class Reader {
   readonly #options: ReaderOptions;
   #attention: Attention = { isVisible: true, isAtEnd: false };
-  #listing: Promise<void> | null = null;
-  #nextList: Promise<void> | null = null;
+  readonly #list = new Reloader(() => this.#loadList());
+  readonly #lateChanges = new LateChanges();
   /** Changes with each conversation or position shown, to discard responses for the previous one. */
   #view = 0;
-  /** Pending history requests. */
-  #pendingRequests = 0;
-  #amendments: AmendedEntry[] = [];
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -86,22 +91,16 @@ export class Reader {
    */
   refresh(): void {
     const isUnread = [...this.#state.conversations.values()].some(({ unread }) => unread > 0);
-    if (this.#attention.isVisible && (isUnread || this.#openConversation?.kind === 'group')) void this.list();
+    if (
+      this.#attention.isVisible &&
+      (isUnread || !this.#state.isListLoaded || this.#openConversation?.kind === 'group')
+    )
+      void this.list();
   }
 
-  /** Reloads the list of conversations. Concurrent calls share one request that starts after the pending one. */
+  /** Reloads the list of conversations. */
   list(): Promise<void> {
-    if (this.#listing === null) {
-      this.#listing = this.#loadList().finally(() => {
-        this.#listing = null;
-      });
-      return this.#listing;
-    }
-    this.#nextList ??= this.#listing.then(() => {
-      this.#nextList = null;
-      return this.list();
-    });
-    return this.#nextList;
+    return this.#list.run();
   }
 
   async #loadList(): Promise<void> {
@@ -138,7 +137,13 @@ export class Reader {
       loading: { older: false, newer: false },
       composerMode: { kind: 'new' },
     }));
-    if (conversation.window.messages.length < Math.min(messagesPerPage, conversation.lastSequence)) {
+    const {
+      window: { messages, hasNewer },
+      marker,
+      lastSequence,
+    } = conversation;
+    const lacksMarker = marker !== null && marker < (messages[0]?.sequence ?? 0);
+    if (hasNewer || lacksMarker || messages.length < Math.min(messagesPerPage, lastSequence)) {
       await this.#loadFirst(conversation);
     }
   }
@@ -215,10 +220,10 @@ export class Reader {
     if (isVisibleAgain) this.refresh();
     const open = this.#openConversation;
     if (open === null || !attention.isVisible || !attention.isAtEnd || open.window.hasNewer) return;
-    this.#markRead(open);
+    this.markRead(open);
   }
 
-  #markRead(conversation: Conversation): void {
+  markRead(conversation: Conversation): void {
     const { id, lastSequence, read, unread } = conversation;
     if (lastSequence <= read && unread === 0) return;
     this.#options.client.markRead(id, lastSequence);
@@ -228,7 +233,7 @@ export class Reader {
   #receiveMessage(message: MessageEntry): void {
     const { me, openId } = this.#state;
     const address = addressOfMessage(message, me);
-    const isOwn = message.from === me;
+    const isOwn = isWrittenBy(message, me);
     const open = this.#openConversation;
     const isOpen = openId === message.conversation || open?.id === `to:${address}`;
     const isSeen =
@@ -242,8 +247,10 @@ export class Reader {
       typing: removeTyping(state.typing, message.conversation, message.from),
       outbox: isOwn ? applyOwnMessage(state.outbox, message) : state.outbox,
     }));
+    if (!isOpen) this.#updateWindow(message.conversation, (window) => trimWindow(window, maxClosedMessages));
     if (isSeen && !isOwn) this.#options.client.markRead(message.conversation, message.sequence);
-    if (!isOwn && isNew) this.#options.onNewMessage({ message, address, isSeen, isMentioned });
+    if (message.thread !== undefined) this.#lateChanges.addReply(message);
+    this.#options.onNewMessage({ message, isNews: !isOwn && isNew, isSeen, isMentioned });
   }
 
   #received(event: ClientEvent): void {
@@ -257,13 +264,16 @@ export class Reader {
         return;
       }
       case 'amended':
-        if (this.#pendingRequests > 0)
-          this.#amendments = [...this.#amendments.slice(1 - maxAmendments), event];
+        this.#lateChanges.addAmendment(event);
         this.#updateConversation(event.conversation, (known) => applyAmendment(known, event));
         return;
       case 'group':
         // The event may be incomplete; the list is authoritative.
         void this.list();
+        return;
+      case 'changed':
+        if (event.what === 'read')
+          this.#updateConversation(event.conversation, (known) => applyReadMark(known, event.sequence));
         return;
       case 'presence':
       case 'typing':
@@ -282,16 +292,27 @@ export class Reader {
   async #loadPreviews(): Promise<void> {
     const empty = sortConversations(this.#state.conversations)
       .slice(0, maxPreviews)
-      .filter(({ window, lastSequence }) => window.messages.length === 0 && lastSequence > 0);
+      .filter((conversation) => this.#lacksPreview(conversation));
     await Promise.all(
       empty.map(async (conversation) => {
-        const messages = await this.#history(conversation, { limit: 1 });
-        if (messages === null) return;
-        this.#updateWindow(conversation.id, (window) =>
-          window.messages.length === 0 ? newestWindow(messages, 1) : window,
+        const { id, lastSequence } = conversation;
+        const limit = Math.min(
+          maxPreviewMessages,
+          Math.max(1, lastSequence + 1 - (firstUnreadOf(conversation) ?? lastSequence)),
         );
+        const messages = await this.#history(conversation, { limit });
+        if (messages !== null)
+          this.#updateConversation(id, (known) =>
+            this.#lacksPreview(known)
+              ? applyPreview(known, newestWindow(messages, limit), this.#state.me)
+              : known,
+          );
       }),
     );
+  }
+
+  #lacksPreview({ id, window, lastSequence }: Conversation): boolean {
+    return window.messages.length === 0 ? lastSequence > 0 : window.hasNewer && id !== this.#state.openId;
   }
 
   async #loadFirst(conversation: Conversation): Promise<void> {
@@ -314,22 +335,18 @@ export class Reader {
     }
     // Append the messages that arrived during the request.
     this.#updateWindow(id, (window) =>
-      window.messages.reduce(appendReceived, newestWindow(messages, messagesPerPage)),
+      markIncomplete(
+        window.messages.reduce(appendReceived, newestWindow(messages, messagesPerPage)),
+        this.#openConversation?.lastSequence ?? 0,
+      ),
     );
   }
 
-  /** A conversation with a deleted account has no address, only an id. */
-  async #history(
-    { id, name }: Pick<Conversation, 'id' | 'name'>,
+  #history(
+    conversation: Conversation,
     range: { readonly limit: number; readonly before?: number; readonly after?: number },
   ): Promise<readonly MessageEntry[] | null> {
-    this.#pendingRequests += 1;
-    const outcome = await this.#options.client.history(name === deletedAccountName ? id : name, range);
-    const messages =
-      outcome.kind === 'receipt' ? applyAmendments(outcome.value.messages, this.#amendments) : null;
-    this.#pendingRequests -= 1;
-    if (this.#pendingRequests === 0) this.#amendments = [];
-    return messages;
+    return this.#lateChanges.applyTo(this.#options.client.history(addressOrId(conversation), range));
   }
 
   #setLoading(which: 'older' | 'newer', isLoading: boolean): void {
@@ -341,19 +358,11 @@ export class Reader {
   }
 
   #updateConversation(id: string, change: (known: Conversation) => Conversation): void {
-    this.#update((state) => {
-      const known = state.conversations.get(id);
-      if (known === undefined) return state;
-      const next = change(known);
-      return next === known
-        ? state
-        : { ...state, conversations: replaceConversation(state.conversations, next) };
-    });
+    this.#update((state) => changeConversation(state, id, change));
   }
 
   get #openConversation(): Conversation | null {
-    const { openId, conversations } = this.#state;
-    return openId === null ? null : (conversations.get(openId) ?? null);
+    return selectOpen(this.#state);
   }
 
   get #state(): AppState {

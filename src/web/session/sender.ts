@@ -1,8 +1,10 @@
 /** Sends the outbox. Entries are stored in the tab until they are confirmed, and repeated under their numbers after a reload. */
+
 import type { Client } from '../../client/client.ts';
 import type { FileSource } from '../../client/ports.ts';
 import type { Reply } from '../../protocol/requests.ts';
 import type { AppState } from '../model/app-state.ts';
+import type { Destination } from '../model/outbox.ts';
 import {
   applyReceipt,
   applySessionLoss,
@@ -31,6 +33,8 @@ export class Sender {
   /** Keys of entries passed to the client and not answered. */
   readonly #pending = new Set<string>();
   readonly #sources = new Map<string, FileSource>();
+  /** Of the files that are pending. */
+  readonly #uploads = new Map<string, AbortController>();
   /** The newest file to each address. */
   readonly #files = new Map<string, Promise<void>>();
   #user = '';
@@ -62,20 +66,19 @@ export class Sender {
   }
 
   /** `followsFiles`: waits until the files to this address are there. False: the outbox is full. */
-  sendText(to: string, text: string, replyTo: number | null, followsFiles = false): boolean {
-    const after = followsFiles ? this.#files.get(to) : undefined;
-    return this.#add(to, { kind: 'text', text, replyTo }, { after }) !== null;
+  sendText(destination: Destination, typed: string, replyTo: number | null, followsFiles = false): boolean {
+    const after = followsFiles ? this.#files.get(destination.to) : undefined;
+    const text = typed.replace(/^\/me\s+(?=\S)/, '');
+    const manner = text === typed ? {} : ({ manner: 'action' } as const);
+    return this.#add(destination, { kind: 'text', text, replyTo, ...manner }, { after }) !== null;
   }
 
   /** Files arrive in the order in which they are sent. */
-  sendFile(to: string, source: FileSource): boolean {
+  sendFile(destination: Destination, source: FileSource): boolean {
     const { name, bytes } = source;
-    const sent = this.#add(
-      to,
-      { kind: 'file', name, bytes, done: 0 },
-      { source, after: this.#files.get(to) },
-    );
-    if (sent !== null) this.#files.set(to, sent);
+    const after = this.#files.get(destination.to);
+    const sent = this.#add(destination, { kind: 'file', name, bytes, done: 0 }, { source, after });
+    if (sent !== null) this.#files.set(destination.to, sent);
     return sent !== null;
   }
 
@@ -88,9 +91,11 @@ export class Sender {
     void this.#send(fresh);
   }
 
-  /** Does nothing while a request is pending. */
+  /** Also cancels an upload. Does nothing to a text whose request is pending. */
   discard(key: string): void {
-    if (this.#pending.has(key)) return;
+    if (this.#pending.has(key) && !this.#sources.has(key)) return;
+    this.#uploads.get(key)?.abort();
+    this.#pending.delete(key);
     this.#sources.delete(key);
     this.#change((outbox) => removeEntry(outbox, key));
   }
@@ -111,7 +116,7 @@ export class Sender {
 
   /** Resolves when the entry has been answered. Null: the outbox is full. */
   #add(
-    to: string,
+    destination: Destination,
     body: OutboxBody,
     { source, after }: { readonly source?: FileSource; readonly after: Promise<void> | undefined },
   ): Promise<void> | null {
@@ -120,7 +125,7 @@ export class Sender {
     const key = ports.secrets.hex(8);
     const entry: OutboxEntry = {
       key,
-      to,
+      ...destination,
       body,
       madeMs: ports.clock.wallMs(),
       number: null,
@@ -137,29 +142,38 @@ export class Sender {
   async #send(entry: OutboxEntry): Promise<void> {
     if (this.#isStopped) return;
     const { key, to, body } = entry;
-    this.#pending.add(key);
     if (body.kind === 'file') return await this.#sendFile(entry);
+    this.#pending.add(key);
+    const manner = body.manner === undefined ? {} : { manner: body.manner };
     const replyTo = body.replyTo === null ? {} : { replyTo: body.replyTo };
     const trace = {
       ...(entry.number === null ? {} : { number: entry.number }),
       numbered: (number: number) =>
         this.#change((outbox) => updateEntry(outbox, key, { number, state: { kind: 'sent' } })),
     };
-    const reply = await this.#options.client.request({ op: 'send', to, text: body.text, ...replyTo }, trace);
+    const reply = await this.#options.client.request(
+      { op: 'send', to, text: body.text, ...replyTo, ...manner, ...threadOf(entry) },
+      trace,
+    );
     this.#answered(key, reply);
   }
 
-  async #sendFile({ key, to, body }: OutboxEntry): Promise<void> {
+  async #sendFile(entry: OutboxEntry): Promise<void> {
+    const { key, to, body } = entry;
     const source = this.#sources.get(key);
     if (source === undefined || body.kind !== 'file') return;
+    const upload = new AbortController();
+    this.#uploads.set(key, upload);
+    this.#pending.add(key);
     this.#change((outbox) => updateEntry(outbox, key, { state: { kind: 'sent' } }));
     const progress = (done: number): void =>
       this.#change((outbox) => updateEntry(outbox, key, { body: { ...body, done } }));
     const reply = await this.#options.client
-      .sendFile(to, source, progress)
+      .sendFile(to, source, progress, { ...threadOf(entry), signal: upload.signal })
       .catch(
         (): Reply => ({ kind: 'rejection', code: 'UNKNOWN_FILE', text: 'The file cannot be read any more.' }),
       );
+    this.#uploads.delete(key);
     this.#answered(key, reply);
   }
 
@@ -212,4 +226,8 @@ export class Sender {
     const hasTexts = this.#outbox.some(({ body }) => body.kind === 'text');
     ports.tab.set(this.#storageKey, hasTexts ? encodeOutbox(client.session.id, this.#outbox) : null);
   }
+}
+
+function threadOf({ thread }: Destination): { readonly thread?: number } {
+  return thread === undefined ? {} : { thread };
 }

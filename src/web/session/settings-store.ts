@@ -23,6 +23,13 @@ export class SettingsStore {
     this.#storage.set(settingsKey, JSON.stringify(settings));
   }
 
+  rememberEmoji(emoji: string): void {
+    const { recentEmoji } = this.#store.state.settings;
+    this.choose({
+      recentEmoji: [...new Set([emoji, ...recentEmoji])].slice(0, defaultSettings.recentEmoji.length),
+    });
+  }
+
   draft(address: string): string {
     return this.#storage.get(this.#draftKey(address)) ?? '';
   }
@@ -61,6 +68,11 @@ export function readSettings(storage: KeyValueStore): Settings {
       language: oneOf(['system', 'en', 'de'], stored.language) ?? defaultSettings.language,
       theme: oneOf(['system', 'light', 'dark'], stored.theme) ?? defaultSettings.theme,
       notifies: stored.notifies === true,
+      playsSound: stored.playsSound !== false,
+      push: oneOf(['off', 'plain', 'content'], stored.push) ?? defaultSettings.push,
+      hasAnsweredOffer: stored.hasAnsweredOffer === true,
+      collapsed: stored.collapsed?.map(String) ?? [],
+      recentEmoji: stored.recentEmoji?.map(String) ?? defaultSettings.recentEmoji,
     };
   } catch {
     return defaultSettings;

@@ -1,5 +1,7 @@
 /** The languages of the page. */
+
 import { type ErrorCode, errorTable } from '../../base/errors.ts';
+import type { Reply } from '../../protocol/requests.ts';
 import type { LanguageChoice } from '../model/app-state.ts';
 import { de } from './de.ts';
 import { type Catalogue, en } from './en.ts';
@@ -25,4 +27,10 @@ export function errorText(
   nodeText: string = errorTable[code].text,
 ): string {
   return texts.errors[code] ?? nodeText;
+}
+
+/** Null for a receipt. */
+export function failureText(texts: Catalogue, reply: Reply): string | null {
+  if (reply.kind === 'receipt') return null;
+  return reply.kind === 'unknown' ? texts.login.unknown : errorText(texts, reply.code, reply.text);
 }

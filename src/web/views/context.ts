@@ -1,16 +1,30 @@
 /** Context and hooks that all views share. */
+
 import { createContext } from 'preact';
 import { useContext, useLayoutEffect, useReducer, useRef } from 'preact/hooks';
+import type { Reply } from '../../protocol/requests.ts';
 import type { AppState, Dialog } from '../model/app-state.ts';
+import { selectOpen } from '../model/app-state.ts';
+import { addressOrId } from '../model/conversations.ts';
+import type { Directory } from '../model/directory.ts';
 import type { Formats } from '../model/format.ts';
-import { addressFor } from '../model/route.ts';
+import type { Route } from '../model/route.ts';
+import { hashOf } from '../model/route.ts';
+import type { ThreadRoot } from '../model/threads.ts';
+import type { Media } from '../platform/media.ts';
+import { hasKeyboard } from '../platform/screen.ts';
 import type { App } from '../session/app.ts';
 import type { Catalogue } from '../texts/texts.ts';
+import { failureText } from '../texts/texts.ts';
 
 export interface ViewContext {
   readonly app: App;
   readonly texts: Catalogue;
   readonly formats: Formats;
+  readonly media: Media;
+  readonly people: Directory;
+  /** The display name of a user, or else the user name. */
+  readonly nameOf: (user: string) => string;
   /** A time within the current day. */
   readonly todayMs: number;
 }
@@ -50,20 +64,44 @@ export function useClose(): () => boolean {
   };
 }
 
-/**
- * Opens the conversation at once, not with the later `hashchange` event, so that the next key press goes to its composer.
- */
-export function openConversation(app: App, address: string): void {
-  const hash = addressFor(address);
+/** Goes there at once, not with the later `hashchange` event, so that the next key press goes to the new composer. */
+export function navigate(app: App, route: Route): void {
+  const hash = hashOf(route);
   if (location.hash !== hash) history.pushState(null, '', hash);
-  void app.open(address);
+  void showRoute(app, route);
   app.store.flush();
   // After rendering: a closing dialog moves the focus back to where it was.
-  queueMicrotask(focusComposer);
+  if (route.kind === 'conversation' && hasKeyboard())
+    queueMicrotask(() => findComposer(route.thread ?? null)?.focus());
 }
 
-export function focusComposer(): void {
-  document.getElementById('composer')?.focus();
+/** Afterwards the URL names no single message, so that a reload does not go back to it. */
+export async function showRoute(app: App, route: Route): Promise<void> {
+  const { hash } = location;
+  await app.chat.router.show(route);
+  const open = selectOpen(app.store.state);
+  if (route.kind !== 'conversation' || open === null || location.hash !== hash) return;
+  history.replaceState(null, '', hashOf({ ...route, address: addressOrId(open), sequence: undefined }));
+}
+
+export function openConversation(app: App, address: string): void {
+  navigate(app, { kind: 'conversation', address });
+}
+
+export function composerId(thread: ThreadRoot): string {
+  return thread === null ? 'composer' : 'thread-composer';
+}
+
+export function findComposer(thread: ThreadRoot): HTMLTextAreaElement | null {
+  return document.querySelector(`#${composerId(thread)}`);
+}
+
+/** For requests without a form that could show their error. */
+export function reportFailure({ app, texts }: ViewContext, request: Promise<Reply>): void {
+  void request.then((reply) => {
+    const error = failureText(texts, reply);
+    if (error !== null) app.showError(error);
+  });
 }
 
 /** Renders again when the selected part of the state changes. */

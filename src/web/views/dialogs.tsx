@@ -1,16 +1,22 @@
 /** Renders the open dialog. */
+
 import type { JSX } from 'preact';
 import type { Dialog } from '../model/app-state.ts';
-import { AccountDialog } from './account-dialog.tsx';
+import { AccountDialog } from './account/account-dialog.tsx';
+import { OwnMenu, StatusDialog } from './account/own-menu.tsx';
+import { SettingsDialog } from './account/settings-dialog.tsx';
+import { EmojiDialog } from './composer/emoji-dialog.tsx';
 import { DialogContext, useApp, useClose, useSelect, useTexts } from './context.ts';
-import { DialogFrame } from './dialog-frame.tsx';
-import { EmojiDialog } from './emoji-dialog.tsx';
-import { GroupDialog } from './group-dialog.tsx';
-import { JoinGroupDialog, NewGroupDialog } from './group-forms.tsx';
-import { JumpDialog } from './jump-dialog.tsx';
-import { SearchDialog } from './search-dialog.tsx';
-import { SettingsDialog } from './settings-dialog.tsx';
-import { useRequest } from './use-request.ts';
+import { DialogFrame } from './controls/dialog-frame.tsx';
+import { useRequest } from './controls/use-request.ts';
+import { ConversationMenu, PinsDialog, SectionDialog } from './conversation/conversation-menu.tsx';
+import { JumpDialog } from './finding/jump-dialog.tsx';
+import { SearchDialog } from './finding/search-dialog.tsx';
+import { GroupDialog } from './groups/group-dialog.tsx';
+import { JoinGroupDialog, NewGroupDialog } from './groups/group-forms.tsx';
+import { Gallery } from './messages/gallery.tsx';
+import { MessageMenu } from './messages/message-actions.tsx';
+import { InviteDialog, NewConversationDialog, PersonCard } from './people/people-dialogs.tsx';
 
 export function Dialogs(): JSX.Element | null {
   const dialog = useSelect((state) => state.dialog);
@@ -26,13 +32,14 @@ export function Dialogs(): JSX.Element | null {
 function OpenDialog({ dialog }: { readonly dialog: Dialog }): JSX.Element {
   switch (dialog.kind) {
     case 'jump':
-      return <JumpDialog />;
+      return <JumpDialog text={dialog.text ?? ''} />;
     case 'new-group':
       return <NewGroupDialog group={dialog.group ?? ''} />;
     case 'join-group':
-      return <JoinGroupDialog group={dialog.group} isClosed={dialog.closed} />;
+    case 'join-by-link':
+      return <JoinGroupDialog dialog={dialog} />;
     case 'group':
-      return <GroupDialog group={dialog.group} />;
+      return <GroupDialog tab={dialog.tab} />;
     case 'account':
       return <AccountDialog />;
     case 'settings':
@@ -42,15 +49,30 @@ function OpenDialog({ dialog }: { readonly dialog: Dialog }): JSX.Element {
     case 'delete-message':
       return <DeleteDialog conversation={dialog.conversation} sequence={dialog.sequence} />;
     case 'emoji':
-      return <EmojiDialog message={dialog.message} />;
+    case 'reaction':
+      return <EmojiDialog dialog={dialog} />;
     case 'help':
       return <HelpDialog />;
-    case 'image':
-      return (
-        <DialogFrame title={dialog.name} size="large">
-          <img class="image-large" src={dialog.address} alt={dialog.name} />
-        </DialogFrame>
-      );
+    case 'gallery':
+      return <Gallery first={dialog.message} />;
+    case 'message-menu':
+      return <MessageMenu message={dialog.message} thread={dialog.thread} />;
+    case 'conversation-menu':
+      return <ConversationMenu id={dialog.conversation} />;
+    case 'section':
+      return <SectionDialog id={dialog.conversation} />;
+    case 'pins':
+      return <PinsDialog />;
+    case 'person':
+      return <PersonCard name={dialog.name} />;
+    case 'new-conversation':
+      return <NewConversationDialog />;
+    case 'invite':
+      return <InviteDialog />;
+    case 'own-menu':
+      return <OwnMenu />;
+    case 'status':
+      return <StatusDialog />;
   }
 }
 
@@ -60,7 +82,7 @@ function DeleteDialog(props: { readonly conversation: string; readonly sequence:
   const close = useClose();
   const { isBusy, error, run } = useRequest();
   const remove = async (): Promise<void> => {
-    if (await run(() => app.amend({ op: 'delete-message', ...props }))) close();
+    if (await run(() => app.client.request({ op: 'delete-message', ...props }))) close();
   };
   return (
     <DialogFrame title={texts.message.remove}>
@@ -83,7 +105,7 @@ function DeleteDialog(props: { readonly conversation: string; readonly sequence:
 function HelpDialog(): JSX.Element {
   const texts = useTexts();
   return (
-    <DialogFrame title={texts.help.title}>
+    <DialogFrame title={texts.help.title} size="large">
       <dl class="keys">
         {texts.help.keys.map(([keys, meaning]) => (
           <div key={keys}>

@@ -1,12 +1,17 @@
 /** Root component: the login page or the chat. */
+
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { deletedAccountName } from '../../protocol/requests.ts';
+import { countUnread } from '../model/attention.ts';
+import { personOf } from '../model/directory.ts';
 import { createFormats, type Formats } from '../model/format.ts';
 import type { LoginLink } from '../model/route.ts';
+import { Media } from '../platform/media.ts';
 import type { App } from '../session/app.ts';
 import { catalogues, selectLanguage } from '../texts/texts.ts';
+import { LoginPage } from './account/login-page.tsx';
 import { AppContext, useSelectFrom } from './context.ts';
-import { LoginPage } from './login-page.tsx';
 import { Shell } from './shell.tsx';
 
 /** Interval at which the date is checked. */
@@ -18,14 +23,18 @@ export function Root({ app, link }: { readonly app: App; readonly link: LoginLin
   const theme = useSelectFrom(app, (state) => state.settings.theme);
   const phase = useSelectFrom(app, (state) => state.phase);
   const isUnreachable = useSelectFrom(app, ({ failover }) => failover?.kind === 'unreachable');
-  const unread = useSelectFrom(app, ({ conversations }) =>
-    [...conversations.values()].reduce((sum, conversation) => sum + conversation.unread, 0),
-  );
+  const unread = useSelectFrom(app, countUnread);
+  const people = useSelectFrom(app, (state) => state.people);
+  const media = useMemo(() => new Media(app), [app]);
   const [unusedLink, setUnusedLink] = useState(link);
   const texts = catalogues[selectLanguage(language, navigator.languages)];
   const formats = useMemo(() => createFormats(localeFor(texts.code)), [texts]);
   const todayMs = useToday(formats);
-  const context = useMemo(() => ({ app, texts, formats, todayMs }), [app, texts, formats, todayMs]);
+  const context = useMemo(() => {
+    const nameOf = (user: string): string =>
+      user === deletedAccountName ? texts.list.deletedAccount : (personOf(people, user).displayName ?? user);
+    return { app, texts, formats, todayMs, media, people, nameOf };
+  }, [app, texts, formats, todayMs, media, people]);
   useEffect(() => {
     document.documentElement.lang = texts.code;
     document.documentElement.dataset.theme = theme;
@@ -35,6 +44,8 @@ export function Root({ app, link }: { readonly app: App; readonly link: LoginLin
   }, [phase]);
   useEffect(() => {
     document.title = unread > 0 ? `(${unread}) Conclave` : 'Conclave';
+    // Refused unless the page is installed as an app.
+    if ('setAppBadge' in navigator) navigator.setAppBadge(unread).catch(() => undefined);
   }, [unread]);
   return (
     <AppContext.Provider value={context}>

@@ -1,25 +1,29 @@
 /** Layout of the chat: sidebar, conversation, dialogs. Handles the URL and keyboard shortcuts. */
+
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect } from 'preact/hooks';
-import { listConversations, lobbyAddress } from '../model/conversations.ts';
+import { shownUnread } from '../model/attention.ts';
+import { lobbyAddress } from '../model/conversations.ts';
 import { isCharacter } from '../model/keys.ts';
-import { addressFor, conversationIn } from '../model/route.ts';
+import { addressFor, hashOf, routeIn } from '../model/route.ts';
+import { listSections } from '../model/sections.ts';
+import { isNarrow } from '../platform/screen.ts';
 import type { App } from '../session/app.ts';
-import { ChatPane } from './chat-pane.tsx';
-import { focusComposer, openConversation, useApp, useSelect, useTexts } from './context.ts';
+import { navigate, openConversation, showRoute, useApp, useSelect, useTexts } from './context.ts';
+import { ChatPane } from './conversation/chat-pane.tsx';
 import { Dialogs } from './dialogs.tsx';
 import { FailoverNotice } from './failover-notice.tsx';
-import { Sidebar } from './sidebar.tsx';
+import { Sidebar } from './finding/sidebar.tsx';
 
-/** As in the style sheets: the list or the conversation, not both. */
-const narrowScreen = '(max-width: 45rem)';
 const actions = ['keydown', 'click', 'pointerup'] as const;
 const textFields = 'input:not([type=checkbox], [type=file]), textarea, select';
 
 export function Shell(): JSX.Element {
   const app = useApp();
   const texts = useTexts();
-  const hasOpen = useSelect((state) => state.openId !== null);
+  const hasOpen = useSelect(
+    (state) => state.openId !== null || state.overview !== null || state.isUnknownGroup,
+  );
   const announced = useSelect((state) => state.announced);
   const error = useSelect((state) => state.error);
   useRoute(app);
@@ -27,9 +31,16 @@ export function Shell(): JSX.Element {
   useImmediateRendering(app);
   return (
     <div class={`shell${hasOpen ? ' has-open' : ''}`}>
-      <button type="button" class="skip" onClick={() => document.getElementById('messages')?.focus()}>
+      <button
+        type="button"
+        class="skip"
+        onClick={() => activeColumn()?.querySelector<HTMLElement>('.feed, .digest')?.focus()}
+      >
         {texts.list.skip}
       </button>
+      <header class="sr-only">
+        <h1>Conclave</h1>
+      </header>
       <FailoverNotice />
       <Sidebar />
       <ChatPane />
@@ -48,13 +59,12 @@ export function Shell(): JSX.Element {
 function useRoute(app: App): void {
   useEffect(() => {
     const follow = (): void => {
-      const address = conversationIn(location.hash);
-      if (address === null && matchMedia(narrowScreen).matches) {
-        app.close();
-        return;
-      }
-      if (address === null) history.replaceState(null, '', addressFor(lobbyAddress));
-      void app.open(address ?? lobbyAddress);
+      if (routeIn(location.hash).kind === 'list' && !isNarrow())
+        history.replaceState(null, '', addressFor(lobbyAddress));
+      const route = routeIn(location.hash);
+      // Keep the code out of the browser's history.
+      if (route.kind === 'join') history.replaceState(null, '', hashOf({ kind: 'list' }));
+      void showRoute(app, route);
     };
     follow();
     window.addEventListener('hashchange', follow);
@@ -73,7 +83,7 @@ function useShortcuts(app: App): void {
         action();
       } else if (!event.defaultPrevented && !isWriting(event) && isCharacter(event)) {
         // The browser inserts the character into the focused element afterwards.
-        focusComposer();
+        activeColumn()?.querySelector('textarea')?.focus();
       }
     };
     window.addEventListener('keydown', handleKeyDown);
@@ -92,6 +102,15 @@ function useImmediateRendering(app: App): void {
   }, [app]);
 }
 
+/** The column with the focus, else the thread, else the conversation. */
+function activeColumn(): Element | null {
+  return (
+    document.activeElement?.closest('.column') ??
+    document.querySelector('.thread') ??
+    document.querySelector('.column')
+  );
+}
+
 function isWriting({ target }: KeyboardEvent): boolean {
   return target instanceof HTMLElement && target.matches(textFields);
 }
@@ -99,29 +118,34 @@ function isWriting({ target }: KeyboardEvent): boolean {
 function shortcutOf(event: KeyboardEvent, app: App): (() => void) | null {
   const { key, altKey, shiftKey } = event;
   const isCommand = event.ctrlKey || event.metaKey;
-  if (isCommand && !shiftKey && key.toLowerCase() === 'k')
-    return () => app.store.set({ dialog: { kind: 'jump' } });
-  if (isCommand && shiftKey && key.toLowerCase() === 'f')
-    return () => app.store.set({ dialog: { kind: 'search' } });
+  if (isCommand && !shiftKey && key.toLowerCase() === 'k') return () => app.showDialog({ kind: 'jump' });
+  if (isCommand && shiftKey && key.toLowerCase() === 'f') return () => app.showDialog({ kind: 'search' });
   if (isCommand && !shiftKey && key.toLowerCase() === 'u')
-    return () => document.getElementById('attach')?.click();
+    return () => activeColumn()?.querySelector<HTMLElement>('[type=file]')?.click();
+  // By position, because Option types other characters on a Mac.
+  if (altKey && shiftKey && event.code === 'KeyU') return () => navigate(app, { kind: 'unread' });
+  if (altKey && shiftKey && event.code === 'KeyH') return () => navigate(app, { kind: 'threads' });
+  // Within a text, the keys move the caret.
+  const isInText = event.target instanceof HTMLTextAreaElement && event.target.selectionEnd > 0;
+  if (isCommand && key === 'ArrowUp' && !isInText)
+    return () => [...(activeColumn()?.querySelectorAll<HTMLElement>('.message') ?? [])].at(-1)?.focus();
+  if (isCommand && key === '/') return () => app.showDialog({ kind: 'help' });
   if (altKey && (key === 'ArrowDown' || key === 'ArrowUp')) {
     return () => openAdjacentConversation(app, key === 'ArrowDown' ? 1 : -1, shiftKey);
   }
-  if (key === '?' && !isWriting(event)) return () => app.store.set({ dialog: { kind: 'help' } });
+  if (key === '?' && !isWriting(event)) return () => app.showDialog({ kind: 'help' });
   return null;
 }
 
 /** Opens the next or previous conversation in the list, optionally only unread ones. */
 function openAdjacentConversation(app: App, step: number, isUnread: boolean): void {
   const { conversations, openId } = app.store.state;
-  const { groups, people } = listConversations(conversations);
-  const all = [...groups, ...people];
+  const all = listSections(conversations, openId).flatMap((section) => section.conversations);
   const at = all.findIndex(({ id }) => id === openId);
   for (let tried = 1; tried <= all.length; tried++) {
     const start = at < 0 && step < 0 ? all.length : at;
     const next = all[(start + step * tried + all.length * 2) % all.length];
-    if (next === undefined || (isUnread && next.unread === 0)) continue;
+    if (next === undefined || (isUnread && shownUnread(next) === 0)) continue;
     openConversation(app, next.name);
     return;
   }

@@ -10,6 +10,8 @@ export interface PageOptions {
   readonly width?: number;
   readonly height?: number;
   readonly locale?: string;
+  /** With a touch screen and without a mouse. */
+  readonly isPhone?: boolean;
   /** Context of an earlier page, with its cookies and storage; otherwise a new one. */
   readonly context?: BrowserContext;
 }
@@ -45,11 +47,18 @@ export class BrowserCluster {
   }
 
   async open(url: string, options: PageOptions = {}): Promise<OpenPage> {
-    const { colorScheme = 'light', width = 1_280, height = 800, locale = 'en-GB' } = options;
+    const { colorScheme = 'light', width = 1_280, height = 800, locale = 'en-GB', isPhone = false } = options;
     const viewport = { width, height };
     const context =
       options.context ??
-      (await this.#browser.newContext({ colorScheme, viewport, locale, reducedMotion: 'reduce' }));
+      (await this.#browser.newContext({
+        colorScheme,
+        viewport,
+        locale,
+        hasTouch: isPhone,
+        isMobile: isPhone,
+        reducedMotion: 'reduce',
+      }));
     const page = await context.newPage();
     page.setDefaultTimeout(screenMs);
     const errors: string[] = [];

@@ -97,3 +97,10 @@ t.test(
     t.equal(statusOfEntry({ kind: 'unknown' }, false), 'unknown');
   },
 );
+
+t.test('conversations: a missed message that the list has counted still shows its mention', async (t) => {
+  const missed = { message: message({ sequence: 2 }), me: 'ann', isSeen: false, isMentioned: true };
+  const conversation = applyMessage(mergeList(new Map(), [entry()]), missed).get('d:1:2');
+  t.has(conversation, { unread: 2, isMentioned: true });
+  t.same(conversation?.window.messages, [], 'it is not taken for the newest one');
+});

@@ -1,6 +1,6 @@
 import { gemoji } from 'gemoji';
 import t from 'tap';
-import { findEmojiName, suggestEmoji } from '../../../src/web/model/emoji.ts';
+import { findEmojiName, splitAtEmojiNames, suggestEmoji } from '../../../src/web/model/emoji.ts';
 
 t.test('emoji: a name begins with a colon after a space', async (t) => {
   const typed = (text: string): string | null => findEmojiName(text, text.length)?.beginning ?? null;
@@ -17,4 +17,14 @@ t.test('emoji: suggestions begin with what was typed, then contain it', async (t
   t.match(shown('tada'), /^🎉/);
   t.match(shown('party'), /🎉|🥳/, 'by what it means');
   t.equal(shown('nosuchthing'), '');
+});
+
+t.test('emoji: finds names in received text, but not in times or paths', async (t) => {
+  t.same(splitAtEmojiNames('so :+1::tada: at 1:100:2 a:b:c std::x::y'), [
+    'so ',
+    '+1',
+    '',
+    'tada',
+    ' at 1:100:2 a:b:c std::x::y',
+  ]);
 });

@@ -1,5 +1,12 @@
 import t from 'tap';
-import { markOf, toggleMark } from '../../../src/web/model/emphasis.ts';
+import {
+  isInCodeBlock,
+  makeLink,
+  markOf,
+  toggleCode,
+  toggleMark,
+  togglePrefix,
+} from '../../../src/web/model/emphasis.ts';
 
 /** `[` and `]` show the selection. */
 function press(shown: string, mark: string): string {
@@ -28,3 +35,21 @@ t.test('emphasis: only with Ctrl or Cmd alone', async (t) => {
   t.equal(markOf({ ...key, ctrlKey: true, shiftKey: true }), null);
   t.equal(markOf({ ...key, ctrlKey: true, key: 'k' }), null);
 });
+
+t.test(
+  'emphasis: lists take whole lines, several lines of code become a block, a link selects its address',
+  async (t) => {
+    t.has(togglePrefix({ text: 'a\nbb\ncc\nd', start: 3, end: 6 }, '- '), {
+      from: 2,
+      to: 7,
+      text: '- bb\n- cc',
+    });
+    t.equal(togglePrefix({ text: '> a', start: 3, end: 3 }, '> ').text, 'a');
+    t.equal(toggleCode({ text: 'a\nb', start: 0, end: 3 }).text, '\n```\na\nb\n```\n');
+    t.has(makeLink({ text: 'see it', start: 4, end: 6 }), { text: '[it](https://)', start: 9, end: 17 });
+    t.same(
+      [5, 11].map((start) => isInCodeBlock({ text: '```sh\na\n```', start, end: start })),
+      [true, false],
+    );
+  },
+);

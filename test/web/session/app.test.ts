@@ -61,7 +61,8 @@ class Browser {
         tab: this.tab,
         browser: this.storage,
         claim: async () => !this.isClaimed,
-        notify: (title, text) => this.notices.push(`${title}: ${text}`),
+        push: { subscribe: async () => null, unsubscribe: async () => null },
+        notify: ({ title, text }) => this.notices.push(`${title}: ${text}`),
       },
       { schedule: (action) => action() },
     );
@@ -110,8 +111,8 @@ t.test('app: messages in flight during a reload of the page are sent once, in or
   const app = await browser.loggedIn();
   t.equal(app.store.state.phase, 'chat');
   browser.cluster.losesReplies = 2;
-  app.sendText('bob', 'one');
-  app.sendText('bob', 'two');
+  app.sendText({ to: 'bob' }, 'one');
+  app.sendText({ to: 'bob' }, 'two');
   await browser.clock.advance(3);
   t.equal(browser.cluster.messages.length, 2, 'executed, but the page received no replies');
   browser.unload();
@@ -136,7 +137,7 @@ t.test(
     for (const id of [1, 2, 3]) browser.cluster.kill(id);
     await browser.clock.advance(2_000);
     t.equal(app.store.state.failover?.kind, 'unreachable');
-    app.sendText('bob', 'later');
+    app.sendText({ to: 'bob' }, 'later');
     await browser.clock.advance(100);
     t.same(outboxStates(app), ['waiting']);
     browser.unload();
@@ -163,9 +164,9 @@ t.test(
 t.test('app: continues after the leader failed, and reports the failover', async (t) => {
   const browser = new Browser();
   const app = await browser.loggedIn();
-  app.sendText('bob', 'before');
+  app.sendText({ to: 'bob' }, 'before');
   browser.cluster.kill(1);
-  app.sendText('bob', 'meanwhile');
+  app.sendText({ to: 'bob' }, 'meanwhile');
   await browser.clock.advance(20);
   t.match(app.store.state.failover, { kind: 'connecting', node: 1 });
   browser.cluster.setLeader(2);
@@ -199,18 +200,18 @@ t.test(
     browser.cluster.sessions.set(derived.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
     browser.loginResult = () => ({ kind: 'logged-in', user: 'ann', session: derived });
     endSessions(browser.cluster, derived.id);
-    app.sendText('bob', 'over the edge');
+    app.sendText({ to: 'bob' }, 'over the edge');
     await browser.clock.advance(2_000);
     t.equal(app.store.state.phase, 'chat');
     t.equal(app.client.session.id, derived.id);
-    app.sendText('bob', 'on it');
+    app.sendText({ to: 'bob' }, 'on it');
     await browser.clock.advance(500);
     t.equal(browser.cluster.messages.at(-1)?.text, 'on it');
 
     await browser.clock.advance(100_000);
     browser.loginResult = () => ({ kind: 'logged-out' });
     endSessions(browser.cluster, '');
-    app.sendText('bob', 'too late');
+    app.sendText({ to: 'bob' }, 'too late');
     await browser.clock.advance(2_000);
     t.equal(app.store.state.phase, 'login');
     t.equal(app.store.state.loginReason, 'session-lost');
@@ -223,7 +224,7 @@ t.test('app: does not report a group as unknown when the request for groups fail
   const app = await browser.loggedIn();
   app.store.set({ isListLoaded: true });
   // The fake cluster rejects this request, as nodes without a majority do.
-  await app.open('#team');
+  await app.chat.reader.open('#team');
   await browser.clock.advance(500);
   t.match(app.store.state, { openId: null, isUnknownGroup: false, dialog: null });
 });
@@ -290,11 +291,15 @@ t.test('app: notifies the user of a new message unless its conversation is visib
   const browser = new Browser();
   const app = await browser.loggedIn();
   app.settings.choose({ notifies: true });
+  // The messages of this cluster are from 1970.
+  browser.cluster.post('bob', 'ann', 'imported');
+  await browser.clock.advance(50);
+  browser.clock.wallMs = () => 0;
   browser.cluster.post('bob', 'ann', 'hello');
   await browser.clock.advance(50);
   t.same(browser.notices, ['bob: hello']);
-  await app.open('bob');
-  app.setAttention({ isVisible: true, isAtEnd: true });
+  await app.chat.reader.open('bob');
+  app.chat.reader.setAttention({ isVisible: true, isAtEnd: true });
   browser.cluster.post('bob', 'ann', 'there?');
   await browser.clock.advance(50);
   t.same(browser.notices, ['bob: hello'], 'a visible message causes no notification');

@@ -1,9 +1,18 @@
 import t from 'tap';
 import { errorTable } from '../../../src/base/errors.ts';
 import { mergeList } from '../../../src/web/model/conversations.ts';
+import { withPeople } from '../../../src/web/model/directory.ts';
 import { createFormats } from '../../../src/web/model/format.ts';
 import { findTargets } from '../../../src/web/model/jump-targets.ts';
-import { addressFor, conversationIn, invitationCodeIn, loginLinkIn } from '../../../src/web/model/route.ts';
+import {
+  addressFor,
+  hashOf,
+  invitationCodeIn,
+  loginLinkIn,
+  type Route,
+  routeIn,
+  routeToMessage,
+} from '../../../src/web/model/route.ts';
 import { catalogues, errorText, selectLanguage } from '../../../src/web/texts/texts.ts';
 import { entry } from '../model/samples.ts';
 
@@ -21,7 +30,7 @@ t.test('texts: the German catalogue translates every English text', async (t) =>
   const german = new Map(textsOf({ ...catalogues.de, errors: {} }, ''));
   t.same([...german.keys()], [...english.keys()]);
   const sameInBoth =
-    /^\.(login\.title|list\.(lobby|draft|online|offline)|message\.reacted|account\.password|help\.keys|search\.more|group\.(leave|title))/;
+    /^\.(login\.title|list\.(lobby|online|offline)|message\.reacted|account\.password|threads\.(title|one|inside)|help\.keys|search\.more|group\.(leave|title))/;
   const untranslated = [...english].filter(
     ([place, text]) => german.get(place) === text && !sameInBoth.test(place) && /[a-z]{3}/i.test(text),
   );
@@ -88,8 +97,16 @@ t.test('formats: day headings follow the local calendar, in both languages', asy
 });
 
 t.test('route: reads a conversation or a link to the login page from the hash of the URL', async (t) => {
-  for (const name of ['bob', '#team', '#lobby']) t.equal(conversationIn(addressFor(name)), name);
-  for (const hash of ['', '#/', '#invite=x', '#/%']) t.equal(conversationIn(hash), null, hash);
+  for (const name of ['bob', '#team', '#lobby']) t.has(routeIn(addressFor(name)), { address: name });
+  for (const hash of ['', '#/', '#invite=x', '#/%']) t.same(routeIn(hash), { kind: 'list' }, hash);
+  const routes: Route[] = [
+    { kind: 'threads' },
+    { kind: 'join', conversation: 'g:7', code: 'ab12' },
+    routeToMessage({ conversation: 'd:1:2', sequence: 9, thread: 4 }),
+    routeToMessage({ conversation: 'g:7', sequence: 9 }),
+  ];
+  for (const route of routes) t.same(routeIn(hashOf(route)), route);
+  t.equal(hashOf(routeToMessage({ conversation: 'lobby', sequence: 3 })), '#/%23lobby/3');
   t.same(loginLinkIn('#invite=AB%20C'), { kind: 'invitation', code: 'AB C' });
   t.same(loginLinkIn('#reset=ab_C-1'), { kind: 'reset', code: 'ab_C-1' });
   t.same(loginLinkIn('#sign-in=expired'), { kind: 'sign-in-failed', reason: 'expired' });
@@ -117,7 +134,7 @@ t.test('jump: lists conversations first, then users, then groups to join, then a
   const question = {
     me: 'ann',
     conversations: mergeList(new Map(), [entry()]),
-    people: ['ann', 'bob', 'bonnie'].map((name) => ({ name, online: false })),
+    people: withPeople(new Map(), [{ name: 'ann' }, { name: 'bob' }, { name: 'bonnie', displayName: 'Zoë' }]),
     groups: ['books', 'cats'].map((name) => ({
       conversation: name,
       name,
@@ -128,7 +145,7 @@ t.test('jump: lists conversations first, then users, then groups to join, then a
       address: null,
       createdMs: 0,
     })),
-    lobby: 'Lobby',
+    titleOf: (address: string) => address,
   };
   const told = (text: string): string[] =>
     findTargets({ ...question, text }).map((target) =>
@@ -136,9 +153,10 @@ t.test('jump: lists conversations first, then users, then groups to join, then a
     );
   t.same(told('bo'), ['bob', 'bonnie', 'join books']);
   t.same(told('#ca'), ['#cats', 'create ca']);
+  t.same(told('zoe'), ['bonnie']);
   t.same(told('@bob'), ['bob']);
   t.same(told(''), ['bob', '#lobby', 'bonnie', 'join books', '#cats']);
   t.same(told('#bo'), ['join books', 'create bo'], '# excludes users');
-  const [first] = findTargets({ ...question, people: [{ name: 'Bo', online: false }], text: 'bo' });
+  const [first] = findTargets({ ...question, people: withPeople(new Map(), [{ name: 'Bo' }]), text: 'bo' });
   t.match(first, { address: 'Bo' }, 'an exact match comes before longer names');
 });

@@ -1,7 +1,7 @@
 /** Creates a link with which others create accounts. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { Field, fieldText } from '../../views/form.tsx';
+import { Field, fieldText } from '../../views/controls/form.tsx';
 import { CommandForm } from '../command-form.tsx';
 import { Modal } from '../modal.tsx';
 import type { Catalogue } from '../texts/en.ts';

@@ -1,6 +1,6 @@
 /** A link that the administrator passes on. The code in it exists only here. */
 import type { JSX } from 'preact';
-import { CopyField } from '../../views/copy-field.tsx';
+import { CopyField } from '../../views/controls/copy-field.tsx';
 import type { Catalogue } from '../texts/en.ts';
 import type { PeopleOutcome } from './directory.ts';
 

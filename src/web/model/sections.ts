@@ -1,0 +1,52 @@
+/** The list of conversations as the sidebar shows it. */
+
+import type { Conversation, Conversations } from './conversations.ts';
+import { isPersonal, sortConversations } from './conversations.ts';
+
+export interface Section {
+  readonly key: string;
+  readonly kind: 'favourites' | 'custom' | 'groups' | 'people';
+  /** Of a custom section. */
+  readonly name: string;
+  readonly conversations: readonly Conversation[];
+}
+
+/** Favourites, the user's own sections, groups, people. People are sorted by their latest message; all others keep their position. */
+export function listSections(conversations: Conversations, openId: string | null): readonly Section[] {
+  const shown = sortConversations(conversations).filter((each) => each.id === openId || !isHidden(each));
+  const byKey = new Map<string, Conversation[]>();
+  for (const conversation of shown) {
+    const key = sectionKeyOf(conversation);
+    const list = byKey.get(key) ?? [];
+    list.push(conversation);
+    byKey.set(key, list);
+  }
+  const section = (kind: Section['kind'], name = ''): Section => {
+    const key = `${kind}:${name}`;
+    const found = byKey.get(key) ?? [];
+    return { key, kind, name, conversations: kind === 'people' ? found : found.sort(byName) };
+  };
+  const own = [section('favourites'), ...sectionNames(conversations).map((name) => section('custom', name))];
+  return [...own.filter((each) => each.conversations.length > 0), section('groups'), section('people')];
+}
+
+export function sectionNames(conversations: Conversations): readonly string[] {
+  const names = new Set([...conversations.values()].map(({ preferences }) => preferences.section));
+  return [...names].filter((name) => name !== '').sort((a, b) => a.localeCompare(b));
+}
+
+/** Until its next message. */
+export function isHidden({ lastSequence, preferences }: Conversation): boolean {
+  return lastSequence < preferences.hiddenAt;
+}
+
+function sectionKeyOf(conversation: Conversation): string {
+  const { favourite, section } = conversation.preferences;
+  if (favourite) return 'favourites:';
+  if (section !== '') return `custom:${section}`;
+  return isPersonal(conversation) ? 'people:' : 'groups:';
+}
+
+function byName(a: Conversation, b: Conversation): number {
+  return Number(b.kind === 'lobby') - Number(a.kind === 'lobby') || a.name.localeCompare(b.name);
+}

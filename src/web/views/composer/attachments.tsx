@@ -1,0 +1,84 @@
+/** Files that go with the next message. */
+
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import type { Conversation } from '../../model/conversations.ts';
+import type { ThreadRoot } from '../../model/threads.ts';
+import { isPreviewable, toFileSource } from '../../platform/file-blobs.ts';
+import { hasKeyboard } from '../../platform/screen.ts';
+import { findComposer, useApp, useTexts, useViewContext } from '../context.ts';
+import { Glyph } from '../controls/avatar.tsx';
+import { IconButton } from '../controls/icons.tsx';
+import { destinationOf, draftKeyOf } from './use-composer.ts';
+
+export interface Attachment {
+  readonly files: readonly File[];
+  add(files: readonly File[]): void;
+  remove(file: File): void;
+  /** Each becomes a message of its own. */
+  send(): void;
+}
+
+/** Files that wait for the next message, by conversation. */
+export function useAttachment(conversation: Conversation, thread: ThreadRoot): Attachment {
+  const key = draftKeyOf(conversation, thread);
+  const app = useApp();
+  const texts = useTexts();
+  const [all, setAll] = useState<Readonly<Record<string, readonly File[]>>>({});
+  const files = all[key] ?? [];
+  const set = (next: readonly File[]): void => setAll((before) => ({ ...before, [key]: next }));
+  return {
+    files,
+    add(added) {
+      if (isSecureContext) set([...files, ...added]);
+      else app.showError(texts.file.insecure);
+      if (hasKeyboard()) findComposer(thread)?.focus();
+    },
+    remove: (file) => set(files.filter((other) => other !== file)),
+    send() {
+      const refused = files.filter(
+        (file) => !app.chat.sender.sendFile(destinationOf(conversation.name, thread), toFileSource(file)),
+      );
+      set(refused);
+      if (refused.length > 0) app.showError(texts.chat.outboxFull);
+    },
+  };
+}
+
+interface Props {
+  readonly files: readonly File[];
+  readonly onRemove: (file: File) => void;
+}
+
+export function Attachments({ files, onRemove }: Props): JSX.Element | null {
+  const { texts, formats } = useViewContext();
+  if (files.length === 0) return null;
+  return (
+    <ul class="attachments" aria-label={texts.composer.attached}>
+      {files.map((file, at) => (
+        <li key={`${at} ${file.name}`}>
+          {isPreviewable({ type: file.type, bytes: file.size }) ? (
+            <Thumbnail file={file} />
+          ) : (
+            <Glyph icon="file" />
+          )}
+          <span class="file-name">
+            <bdi>{file.name}</bdi>
+            <span class="hint">{formats.bytes(file.size)}</span>
+          </span>
+          <IconButton icon="close" label={texts.composer.detach(file.name)} onClick={() => onRemove(file)} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Thumbnail({ file }: { readonly file: File }): JSX.Element | null {
+  const [address, setAddress] = useState<string | null>(null);
+  useEffect(() => {
+    const made = URL.createObjectURL(file);
+    setAddress(made);
+    return () => URL.revokeObjectURL(made);
+  }, [file]);
+  return address === null ? null : <img src={address} alt="" />;
+}

@@ -1,0 +1,99 @@
+/** The main part of the page: the open conversation with its thread, or an overview. */
+
+import type { JSX } from 'preact';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { selectOpen } from '../../model/app-state.ts';
+import type { Conversation } from '../../model/conversations.ts';
+import { addressFor } from '../../model/route.ts';
+import type { OpenThread } from '../../model/threads.ts';
+import { findFollowed } from '../../model/threads.ts';
+import { errorText } from '../../texts/texts.ts';
+import { openConversation, reportFailure, useSelect, useTexts, useViewContext } from '../context.ts';
+import { IconButton } from '../controls/icons.tsx';
+import { ThreadsPage, UnreadPage } from '../finding/overviews.tsx';
+import { titleOf } from '../labels.ts';
+import { LoadFailure } from '../messages/message-parts.tsx';
+import { BackLink, ChatHeader } from './chat-header.tsx';
+import { MessageColumn } from './message-column.tsx';
+
+export function ChatPane(): JSX.Element {
+  const texts = useTexts();
+  const conversation = useSelect(selectOpen);
+  const overview = useSelect((state) => state.overview);
+  const isUnknownGroup = useSelect((state) => state.isUnknownGroup);
+  if (overview !== null) return overview === 'unread' ? <UnreadPage /> : <ThreadsPage />;
+  if (conversation !== null) return <OpenChat conversation={conversation} />;
+  return (
+    <main class="pane empty">
+      {isUnknownGroup ? <p role="alert">{errorText(texts, 'UNKNOWN_GROUP')}</p> : <p>{texts.chat.none}</p>}
+      {isUnknownGroup && <BackLink />}
+    </main>
+  );
+}
+
+function OpenChat({ conversation }: { readonly conversation: Conversation }): JSX.Element {
+  const thread = useSelect((state) => (state.thread?.conversation === conversation.id ? state.thread : null));
+  useRenamedGroupUrl(conversation);
+  return (
+    <main class={`pane${thread === null ? '' : ' has-thread'}`}>
+      <MessageColumn conversation={conversation} thread={null}>
+        <ChatHeader conversation={conversation} />
+      </MessageColumn>
+      {thread !== null && <ThreadColumn key={thread.root} conversation={conversation} thread={thread} />}
+    </main>
+  );
+}
+
+function ThreadColumn({
+  conversation,
+  thread,
+}: {
+  readonly conversation: Conversation;
+  readonly thread: OpenThread;
+}): JSX.Element {
+  const context = useViewContext();
+  const { app, texts } = context;
+  const { root, messages, marker, state } = thread;
+  const isFollowed = useSelect(
+    ({ followedThreads }) => findFollowed(followedThreads, conversation.id, root) !== null,
+  );
+  const window = useMemo(() => ({ messages, hasOlder: false, hasNewer: false }), [messages]);
+  const toggleFollowing = (): void =>
+    reportFailure(
+      context,
+      app.chat.threads.mark({ conversation: conversation.id, sequence: root }, { follow: !isFollowed }),
+    );
+  // What the others have read of the conversation says nothing about its threads.
+  const others = conversation.others === null ? null : { ...conversation.others, read: 0 };
+  return (
+    <MessageColumn conversation={{ ...conversation, window, marker, others }} thread={root}>
+      <header class="pane-head">
+        <div class="pane-title">
+          <h2>{texts.threads.one}</h2>
+          <bdi class="hint">{titleOf(conversation, context)}</bdi>
+        </div>
+        {messages.length > 1 && (
+          <button type="button" class="head-button" onClick={toggleFollowing}>
+            {isFollowed ? texts.threads.unfollow : texts.threads.follow}
+          </button>
+        )}
+        <IconButton
+          icon="close"
+          label={texts.threads.close}
+          onClick={() => openConversation(app, conversation.name)}
+        />
+      </header>
+      {state === 'failed' && <LoadFailure onRetry={() => void app.chat.threads.open(conversation, root)} />}
+    </MessageColumn>
+  );
+}
+
+/** Updates the URL when the open group is renamed. */
+function useRenamedGroupUrl({ id, name }: Conversation): void {
+  const known = useRef({ id, name });
+  useEffect(() => {
+    const isRenamed = known.current.id === id && known.current.name !== name;
+    known.current = { id, name };
+    if (isRenamed) history.replaceState(null, '', addressFor(name));
+  }, [id, name]);
+}
