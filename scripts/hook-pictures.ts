@@ -40,7 +40,10 @@ async function takeAll(browser: Browser, cluster: RealCluster): Promise<void> {
       body: JSON.stringify(servicePayloads[service]),
     });
     const file = `docs/images/hook-${service}.png`;
-    const picture = await page.locator('article').nth(at).screenshot({ animations: 'disabled' });
+    const picture = await page
+      .locator('article[data-sequence]')
+      .nth(at)
+      .screenshot({ animations: 'disabled' });
     await writeFile(join(checkout, file), repack(picture));
     console.log(file);
   }
