@@ -73,6 +73,8 @@ class Studio {
     await page.getByText('Monday it is').last().waitFor();
     // Waits for the image in the conversation.
     await page.locator('article img').first().waitFor();
+    // From the first unread message to the newest.
+    await page.keyboard.press('Escape');
     return page;
   }
 
@@ -92,7 +94,7 @@ class Studio {
 
   /** Draws the image that is sent as a file. */
   async sketch(): Promise<FileSource> {
-    const page = await this.#browser.newPage({ viewport: { width: 248, height: 155 } });
+    const page = await this.#browser.newPage({ viewport: { width: 264, height: 165 } });
     await page.setContent(sketchOf(['A', 'B', 'C']));
     const bytes = await page.screenshot();
     await page.close();

@@ -15,7 +15,7 @@ async function register(page: Page, name: string): Promise<void> {
   await page.getByLabel('Username').fill(name);
   await page.getByLabel('Password').fill(password);
   await page.getByRole('button', { name: 'Create account' }).click();
-  await page.getByRole('navigation', { name: 'Conversations' }).waitFor();
+  await page.getByLabel('Message to Lobby').waitFor();
 }
 
 /** Uses single key presses without a pause, because `fill` sets a field's text even where keys would have no effect. */
@@ -252,6 +252,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
       width: 320,
       height: 640,
     });
+    await page.getByRole('link', { name: 'Back to conversations' }).click();
     for (const { title, open } of dialogsOf(page, 'eve')) {
       await open();
       await page.getByRole('dialog', { name: title }).waitFor();

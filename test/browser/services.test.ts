@@ -63,6 +63,14 @@ await inBrowser(
         await page.reload();
         await ann.message('note 1.').waitFor();
         t.match(await ann.list.getByRole('link', { name: /^bob/ }).textContent(), '250 unread');
+
+        await bob.send('#lobby', 'the only unread one');
+        await ann.list.getByRole('link', { name: /^Lobby.*1 unread/ }).waitFor();
+        await ann.open(/^Lobby/);
+        await ann.message('the only unread one').waitFor();
+        await Promise.all(Array.from({ length: 80 }, (_, at) => bob.send('#lobby', `more ${at + 1}.`)));
+        await ann.message('more 80.').waitFor();
+        t.equal(await page.getByLabel('Jump to latest message').count(), 0, 'at its end, the list follows');
       },
     );
 

@@ -59,6 +59,8 @@ await inBrowser({ label: 'working-day' }, async (env) => {
     await chiara.register('Chiara Rossi');
     await zoe.page.getByRole('button', { name: 'Chiara Rossi' }).waitFor();
     await zoe.inspect(t, 'lobby');
+    await chiara.page.getByText('Welcome, Chiara Rossi').waitFor();
+    await chiara.showList();
     t.notOk(await chiara.page.getByText('Ctrl K').isVisible(), 'a phone shows no keys');
     await chiara.open(/^Lobby/);
     t.equal(await chiara.page.locator('textarea:focus').count(), 0, 'and opens no keyboard');
@@ -105,7 +107,9 @@ await inBrowser({ label: 'working-day' }, async (env) => {
       await chiara.page.goto(env.url(3, `/${new URL(link).hash}`));
       await chiara.press('Join');
       await chiara.page.getByText('Version 2 ships at five').waitFor();
-      await ben.open(/^launch/);
+      // For a member, the link just opens the group.
+      await ben.page.goto(env.url(2, `/${new URL(link).hash}`));
+      await ben.page.getByLabel('Message to #launch').waitFor();
     },
   );
 
@@ -263,9 +267,12 @@ await inBrowser({ label: 'working-day' }, async (env) => {
         0,
         'images that load leave the list at its end',
       );
-      await chiara.use(chiara.page.getByRole('link', { name: 'Back to conversations' }));
-      await chiara.list.waitFor();
+      await chiara.page.getByRole('textbox').waitFor();
+      await chiara.showList();
       await chiara.inspect(t, 'phone-list');
+      await ben.press(/, Account$/);
+      await ben.press('Log out');
+      await ben.page.getByRole('button', { name: 'Log in' }).waitFor();
       const client = connect({ nodes: env.cluster.httpAddresses });
       t.teardown(() => client.close());
       await client.login('ben.okafor', password);

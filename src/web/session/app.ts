@@ -273,6 +273,8 @@ export class App {
       this.#ports.browser.set(ownershipKey(me), null);
     }
     this.store.set({ ...initialState(settings), phase: 'login', loginReason: reason });
+    // The views of the chat must not render again without a session.
+    this.store.flush();
   }
 
   #storeSession(session: StoredSession): void {

@@ -9,7 +9,7 @@ import { addressOrId } from '../model/conversations.ts';
 import type { Directory } from '../model/directory.ts';
 import type { Formats } from '../model/format.ts';
 import type { Route } from '../model/route.ts';
-import { hashOf } from '../model/route.ts';
+import { hashOf, routeIn } from '../model/route.ts';
 import type { ThreadRoot } from '../model/threads.ts';
 import type { Media } from '../platform/media.ts';
 import { hasKeyboard } from '../platform/screen.ts';
@@ -86,6 +86,11 @@ export async function showRoute(app: App, route: Route): Promise<void> {
 
 export function openConversation(app: App, address: string): void {
   navigate(app, { kind: 'conversation', address });
+}
+
+/** A link to a conversation, a message or a group's invitation in this chat. */
+export function isOwnLink(url: string): boolean {
+  return url.startsWith(`${location.origin}/#`) && routeIn(new URL(url).hash).kind !== 'list';
 }
 
 export function composerId(thread: ThreadRoot): string {

@@ -57,9 +57,14 @@ export class Person {
     await this.use(scope.getByRole('button', { name, exact: true }).last());
   }
 
-  async open(name: Name): Promise<void> {
+  async showList(): Promise<void> {
     const back = this.page.getByRole('link', { name: 'Back to conversations' });
     if (await back.isVisible()) await this.use(back);
+    await this.list.waitFor();
+  }
+
+  async open(name: Name): Promise<void> {
+    await this.showList();
     const link = this.list.getByRole('link', { name });
     await this.use(link);
     await this.page.locator('nav [aria-current]', { hasText: name }).waitFor({ state: 'attached' });

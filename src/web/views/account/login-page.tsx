@@ -2,9 +2,10 @@
 
 import type { JSX, RefObject, TargetedSubmitEvent } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { lobbyAddress } from '../../model/conversations.ts';
 import { proposeUserName } from '../../model/directory.ts';
 import type { LoginLink } from '../../model/route.ts';
-import { invitationCodeIn } from '../../model/route.ts';
+import { addressFor, invitationCodeIn } from '../../model/route.ts';
 import { hasKeyboard } from '../../platform/screen.ts';
 import { useApp, useSelect, useTexts } from '../context.ts';
 import { Field } from '../controls/form.tsx';
@@ -85,6 +86,8 @@ function LoginForm({ mode, invitation }: { readonly mode: Mode; readonly invitat
     const isIn = await run(() =>
       mode === 'log-in' ? app.login(text('user'), password) : app.register(text('user'), password, extras),
     );
+    // Also a phone, which otherwise begins with the list.
+    if (isIn && mode === 'register' && location.hash === '') location.replace(addressFor(lobbyAddress));
     if (!isIn) selectRejectedField(form, mode === 'log-in' ? 'password' : 'user', fields);
   };
 

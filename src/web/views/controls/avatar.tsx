@@ -46,10 +46,10 @@ export function Faces({ names }: { readonly names: readonly string[] }): JSX.Ele
   );
 }
 
-/** Takes the room of an avatar. */
+/** An icon in the size of an avatar. */
 export function Glyph({ icon }: { readonly icon: IconName }): JSX.Element {
   return (
-    <span class="glyph" data-icon={icon}>
+    <span class="glyph">
       <Icon name={icon} />
     </span>
   );

@@ -1,7 +1,7 @@
 /** Dialogs to create and join groups. */
 
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { ChangeRequest } from '../../../protocol/operations.ts';
 import type { Dialog } from '../../model/app-state.ts';
 import { openConversation, useApp, useClose, useSelect, useTexts } from '../context.ts';
@@ -91,6 +91,11 @@ export function JoinGroupDialog({
     isLink ? groups.get(dialog.conversation) : [...groups.values()].find(({ name }) => name === dialog.group),
   );
   const name = isLink ? known?.name : dialog.group;
+  const app = useApp();
+  const close = useClose();
+  useEffect(() => {
+    if (known?.joined === true && !isBusy && close()) openConversation(app, `#${known.name}`);
+  }, [known]);
   const about = known?.description ?? known?.topic;
   const submit = (form: HTMLFormElement): Promise<void> => {
     if (isLink) return enter({ op: 'join-by-link', conversation: dialog.conversation, code: dialog.code });

@@ -202,6 +202,10 @@ export class Feed extends Component<FeedProps, FeedState> {
 
   #setRows(rows: readonly Row[]): void {
     if (rows === this.#rows) return;
+    // At the end, the list follows new messages, even if it was opened at the unread marker.
+    const isExtended = this.#rows !== null && rows.at(-1)?.key !== this.#rows.at(-1)?.key;
+    if (isExtended && this.state.isAtEnd && this.#layout.isAtEnd(this.#height) && this.#focusKey === null)
+      this.#layout.anchorToEnd();
     this.#rows = rows;
     this.#layout.heights.setKeys(rows.map(({ key }) => key));
     if (this.#shouldShowMarker && this.#layout.heights.indexOf('unread') >= 0) {

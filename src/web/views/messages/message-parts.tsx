@@ -6,7 +6,7 @@ import type { MessageEntry } from '../../../protocol/requests.ts';
 import { deletedAccountName } from '../../../protocol/requests.ts';
 import { firstLinkIn } from '../../model/markdown.ts';
 import { findFollowed } from '../../model/threads.ts';
-import { useApp, useSelect, useTexts, useViewContext } from '../context.ts';
+import { isOwnLink, useApp, useSelect, useTexts, useViewContext } from '../context.ts';
 import { Avatar, Faces, Glyph, StatusEmoji } from '../controls/avatar.tsx';
 import { EmojiText } from '../controls/emoji-text.tsx';
 import { FormMessages } from '../controls/form.tsx';
@@ -73,7 +73,7 @@ export function MessageBody({
 export function LinkPreview({ text }: { readonly text: string }): JSX.Element | null {
   const { media } = useViewContext();
   const url = useMemo(() => firstLinkIn(text), [text]);
-  const preview = useLoaded(url === null ? null : media.preview(url), scrollPauseMs);
+  const preview = useLoaded(url === null || isOwnLink(url) ? null : media.preview(url), scrollPauseMs);
   if (url === null || preview === null || preview.title === '') return null;
   return (
     <a class="link-preview" href={url} target="_blank" rel="noopener noreferrer nofollow">

@@ -9,7 +9,7 @@ import type { Block, Inline, ListItem } from '../../model/markdown.ts';
 import { parseLine, parseMarkdown } from '../../model/markdown.ts';
 import { normalizeName } from '../../model/mentions.ts';
 import { everyone } from '../../model/message-text.ts';
-import { useTexts, useViewContext } from '../context.ts';
+import { isOwnLink, useTexts, useViewContext } from '../context.ts';
 import { EmojiText } from '../controls/emoji-text.tsx';
 import { PureComponent } from '../controls/pure-component.ts';
 import { shownText } from '../labels.ts';
@@ -175,7 +175,7 @@ function renderPart(part: Inline, key: number, how: Rendering): JSX.Element | st
           key={key}
           href={part.address}
           title={part.address}
-          target="_blank"
+          target={isOwnLink(part.address) ? undefined : '_blank'}
           rel="noopener noreferrer nofollow"
         >
           {part.text}
