@@ -52,7 +52,7 @@ export type Conversations = ReadonlyMap<string, Conversation>;
 
 export const lobbyAddress = '#lobby';
 
-export function addressKind(address: string): Conversation['kind'] {
+function addressKind(address: string): Conversation['kind'] {
   if (address === lobbyAddress) return 'lobby';
   return isGroupAddress(address) ? 'group' : 'direct';
 }
