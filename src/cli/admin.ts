@@ -9,7 +9,7 @@ import { installFlags } from './commands/install.ts';
 import { keyFlags } from './commands/keys.ts';
 import { commandList, commands } from './commands/table.ts';
 import { configFlag, type Program, runProgram } from './program/arguments.ts';
-import { importFlags } from './transfer/import-flags.ts';
+import { importFlags } from './transfer/import-start.ts';
 
 const program: Program = {
   command: programCommand('admin'),

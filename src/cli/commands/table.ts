@@ -8,6 +8,7 @@ import { doctor } from '../doctor/doctor.ts';
 import { type Arguments, refuseOperands } from '../program/arguments.ts';
 import { findConfig } from '../program/places.ts';
 import { exportChat } from '../transfer/export-command.ts';
+import { startImport } from '../transfer/import-start.ts';
 import { invite, unlock, users } from './accounts.ts';
 import { backup, restore } from './backup.ts';
 import { groupListener } from './group-listener.ts';
@@ -63,7 +64,7 @@ export const commands: Readonly<Record<string, Command>> = {
   import: {
     usage: 'import FILE… [--dry-run]',
     help: 'import from Conclave, Slack, Mattermost, Discord, IRC logs and others',
-    run: async (args, operands) => (await import('../transfer/import-command.ts')).importChat(args, operands),
+    run: startImport,
   },
   backup: {
     usage: 'backup FILE | backup verify FILE',

@@ -1,13 +1,13 @@
 /** One import, from the files to the report. The files are read to their end before anything is written. */
-import { join } from 'node:path';
+import { extname, join } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
 import { exportLines } from './export-lines.ts';
-import type { Input, InputFile } from './input/input.ts';
+import { headOf, type Input, type InputFile } from './input/input.ts';
 import { textOf } from './input/text.ts';
 import type { TimeReader } from './input/times.ts';
 import { LineImport } from './line-import.ts';
 import type { Reader } from './model.ts';
-import { recognize } from './recognize.ts';
+import { recognize, type Source } from './recognize.ts';
 import { RecordQueue } from './record-queue.ts';
 import type { Report } from './report.ts';
 import type { Target } from './target.ts';
@@ -45,12 +45,20 @@ export async function runImport(options: ImportOptions): Promise<readonly Planne
   let unclaimed: readonly PlannedAccount[] = [];
   if ('read' in format) unclaimed = await importForeign(format, files, options);
   else for (const file of files) await importOwn(format.title, file, options);
-  for (const file of input.unused()) {
-    if (input.depthOf(file) === 0 && !files.includes(file))
-      report.refuse(file.path, `it is not part of ${format.title}`);
-    else report.note('left out: other files', file.path);
-  }
+  await reportUnused({ format, files }, input, report);
   return unclaimed;
+}
+
+async function reportUnused({ format, files }: Source, input: Input, report: Report): Promise<void> {
+  const likeness = (file: InputFile): string => `${input.depthOf(file)} ${extname(file.path)}`;
+  const recognized = new Set(files);
+  const expected = new Set('hasFilePerConversation' in format ? files.map(likeness) : []);
+  for (const file of input.unused().filter((each) => !recognized.has(each))) {
+    const isMeant = input.depthOf(file) === 0 || expected.has(likeness(file));
+    if (isMeant && (await headOf(file)).length > 0)
+      report.refuse(file.path, `it does not begin like ${format.title}`);
+    else report.note(isMeant ? 'left out: empty files' : 'left out: other files', file.path);
+  }
 }
 
 async function importForeign(

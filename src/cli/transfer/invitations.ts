@@ -1,6 +1,7 @@
 /** Gives each imported person without a password a link that sets one. */
 import { existsSync } from 'node:fs';
 import { Readable } from 'node:stream';
+import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { lifetimeOf, newCode, pageLinks } from '../cluster/codes.ts';
 import type { Arguments } from '../program/arguments.ts';
@@ -20,13 +21,19 @@ export class Invitations {
     this.#lifetimeMs = lifetimeOf(args.text('expires'), limits.resetMs) ?? limits.resetMs;
   }
 
-  /** Resolves to the file with the links. It is written first: a code that nobody has would keep a repetition from making another. */
-  async create(accounts: readonly PlannedAccount[], target: Target, report: Report): Promise<string> {
+  /** Resolves to the file with the links, or null. It is written first: a code that nobody has would keep a repetition from making another. */
+  async create(accounts: readonly PlannedAccount[], target: Target, report: Report): Promise<string | null> {
     const invited = accounts.map((account) => ({ ...account, ...newCode() }));
     const linkTo = pageLinks(this.#args, 'reset');
     const file = freePath(this.#args.text('invitations') ?? 'invitations.csv');
     const rows = invited.map(({ name, email, code }) => `${name},${csvCell(email ?? '')},${linkTo(code)}\n`);
-    await writeWhole(file, Readable.from(['name,email,link\n', ...rows]));
+    try {
+      await writeWhole(file, Readable.from(['name,email,link\n', ...rows]));
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      report.refuse('invitations', `${error.message}; repeat the import with --invitations FILE`);
+      return null;
+    }
     const queue = new RecordQueue(target);
     for (const { id, name, codeHash } of invited) {
       await queue.add(

@@ -64,6 +64,8 @@ export interface Message {
   /** Markdown, with `mention`s. */
   readonly text: string;
   readonly manner?: Manner | undefined;
+  /** The webhook that posted it on behalf of the author. */
+  readonly via?: string;
   readonly attachments?: readonly Attachment[];
   readonly replyTo?: string;
   readonly thread?: ThreadRoot | undefined;
@@ -98,6 +100,8 @@ export interface Reader {
   readonly system: string;
   /** Completes "This is …". */
   readonly title: string;
+  /** Then a similar file that it does not recognize is a lost conversation, and is refused. */
+  readonly hasFilePerConversation?: true;
   /** `head`: the beginning of the file; only its ASCII characters are reliable. */
   recognizes(path: string, head: string): boolean;
   /** `files`: those it has recognized. Rejects with CodedError USAGE or BAD_ENCODING. */

@@ -72,7 +72,8 @@ export async function recognize(input: Input, asked?: Reader): Promise<Source> {
     (a, b) => a.depth - b.depth || formats.indexOf(a.format) - formats.indexOf(b.format),
   );
   if (top === undefined) {
-    if (asked === undefined) throw await unrecognized(all);
+    if (asked === undefined)
+      throw await unrecognized(all.toSorted((a, b) => input.depthOf(a) - input.depthOf(b)));
     return { format: asked, files: all };
   }
   const { format, file } = top;

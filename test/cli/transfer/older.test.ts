@@ -291,6 +291,7 @@ t.test(
 
 t.test('mysql dump: reads every form of INSERT in pieces of any size, but none inside a trigger', (t) => {
   const text = [
+    'mysqldump: [Warning] a stray line',
     'CREATE TABLE IF NOT EXISTS "users" ("id" int, "name" text, "password" text);',
     `insert into "users" values (1,_utf8mb4'da''na',x'41'), (2, 'eli' , "b\\"c");`,
     "  REPLACE INTO `db`.`users` (`id`,name,password) VALUES (3,'x;(',-1.5);",
@@ -348,7 +349,12 @@ t.test(
 );
 
 t.test('mysql dump: a truncated dump imports nothing', async (t) => {
-  for (const end of ['INSERT INTO `x` VALUES (', "INSERT INTO x VALUES ('", 'INSERT INTO x VALUES (1),']) {
+  for (const end of [
+    'INSERT INTO `x` VALUES (',
+    "INSERT INTO x VALUES ('",
+    'INSERT INTO x VALUES (1),',
+    'INSERT INTO x VALUES (1) INSERT INTO x VALUES (2);',
+  ]) {
     const world = new World();
     await t.rejects(importFiles(world, { dump: dump + end }), { message: /dump:18: the dump is cut/ });
     t.equal(world.index, 0);

@@ -36,7 +36,7 @@ const expected: Readonly<Record<string, readonly string[]>> = {
     'details: Two lines||jo',
     'pinned: 1',
     'direct: ida ida',
-    `1 ${at}:02 ida: note`,
+    `1 ${at}:02 ida alarm: note`,
   ],
   rocketChat: [
     '#inner private-group: ida',

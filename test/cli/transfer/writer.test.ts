@@ -234,6 +234,20 @@ t.test(
   },
 );
 
+t.test(
+  'import: reports messages that follow newer ones, and a log that it cannot read among others',
+  async (t) => {
+    const world = new World();
+    await importFiles(world, { '#a.log': '2024-03-26 11:00 <ida> new' });
+    const { notes, problems } = await importFiles(world, {
+      '#a.log': '2024-03-25 11:00 <ida> old',
+      '#b.log': '???',
+    });
+    t.match(Object.keys(notes), [/follow newer ones/]);
+    t.match(problems, [/#b.log: it does not begin like an IRC log/]);
+  },
+);
+
 t.test('import: splits a long text, and names line, value and cause of a refusal', async (t) => {
   const world = new World();
   const text = '🎉'.repeat(40_000);
@@ -251,6 +265,7 @@ t.test('names: the file renames, unites and leaves out, and a wrong line stops t
   const files = workspace([post(1), post(2, { user: 'U2' })]);
   for (const names of [
     '# people\nIDA@example.org = boss\njo = kim\n#general = #old',
+    'New,Old,Remark\nboss,ida,"a; b"\nkim,jo,\nold,#general,',
     'old;new\r\n"ida";"boss"\r\n;\r\nU2;kim;\r\n#general\told',
   ]) {
     t.match(await transcriptOf(files, { names }), ['#old group: boss kim', /boss: m1/, /kim: m2/]);

@@ -27,6 +27,7 @@ const kinds = [
 export const discord: Reader = {
   system: 'discord',
   title: 'a Discord export',
+  hasFilePerConversation: true,
   recognizes: (_path, head) => /^\s*\{/.test(head) && /"guild"\s*:\s*\{|"timestampEdited"\s*:/.test(head),
   async read(files, context) {
     const { input, sink, report } = context;

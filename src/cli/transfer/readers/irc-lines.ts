@@ -35,13 +35,17 @@ const forms: readonly (readonly [RegExp, Manner | undefined])[] = [
 /** Includes notices that were not sent to the channel: services send private ones to whoever keeps the log. */
 const event = /^\s*(?:-!-|\*{2,}|-->|<--|--|=!=|===|!\S+|-\S+-)(?:\s|$)|^\t+ *\t/;
 const eggdropEvent =
-  /^ (?:\S+ \(\S+@\S+\) |\S+ kicked from #|(?:Nick change|#\S+): |Topic changed on #|Backing up |Last message repeated )/;
+  /^ (?:\S+ \(\S+@\S+\) |\S+ kicked from #|(?:Nick change|#\S+): |Topic changed on #|Possible future nick |Backing up |Last message repeated )/;
 /** HexChat and mIRC write events like actions. */
 const eventAsAction =
   /^\s+\*\s+(?:(?:Joins|Parts|Quits): |Now talking |Topic (?:for|is) |Set by |\S+ (?:\(\S+@\S+\) |has (?:quit|left|joined)(?: [(#]|$)|is now known as |sets mode\b))/;
 const formatting = new RegExp(`${String.fromCharCode(3)}(?:\\d\\d?(?:,\\d\\d?)?)?|(?!\\t)\\p{Cc}`, 'gu');
 
+/** The protocol allows 512 bytes, and 8 KiB of tags. */
+const maxLineChars = 16_384;
+
 export function parseIrcLine(given: string): IrcLine {
+  if (given.length > maxLineChars) return { kind: 'unknown' };
   const line = given.replace(formatting, '').trimEnd();
   const named = day.exec(line)?.[1];
   if (named !== undefined) return { kind: 'day', date: named };

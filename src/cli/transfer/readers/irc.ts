@@ -24,6 +24,7 @@ const service = /(?:^|[./])(?:nickserv|chanserv|\*status)(?:$|[./])/i;
 export const irc: Reader = {
   system: 'irc',
   title: 'an IRC log',
+  hasFilePerConversation: true,
   recognizes(_path, head) {
     const lines = head
       .trimStart()
@@ -67,7 +68,7 @@ async function survey(file: InputFile, { input, times }: ReadContext) {
     const line = parseIrcLine(text);
     if (line.kind === 'speech') dates.add(line.date, where);
     if (line.kind !== 'event') continue;
-    const short = line.text.slice(0, 1_024);
+    const short = line.text.slice(0, 1_024).replace(/\s/g, ' ');
     channel ??= channelEvent.exec(short)?.[1];
     hasJoins ||= joinEvent.test(short);
     topic = topicEvent.exec(short)?.slice(1).join('') ?? topic;

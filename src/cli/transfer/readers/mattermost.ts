@@ -127,8 +127,9 @@ class Server {
   ): void {
     const { input, sink, times, report } = this.#context;
     const sentMs = requireTime(this.#context, post, 'create_at');
+    const props = post.at('props');
     const author = idOf(post.text('user'));
-    const text = [post.text('message'), attachmentsText(post.at('props').list('attachments'))]
+    const text = [post.text('message'), attachmentsText(props.list('attachments'))]
       .filter(Boolean)
       .join('\n');
     const paths = post.list('attachments').map((attachment) => attachment.text('path'));
@@ -147,6 +148,7 @@ class Server {
           name: posix.basename(path),
           path: input.attachment(file, `data/${path}`, path),
         })),
+        via: props.flag('from_webhook') ? props.text('override_username', 'webhook_display_name') : '',
         thread: root,
         editedMs: times.parse(post.text('edit_at')) ?? 0,
         reactions: post

@@ -2,6 +2,7 @@
 
 export type Role =
   | 'id'
+  | 'secondId'
   | 'name'
   | 'displayName'
   | 'email'
@@ -23,9 +24,10 @@ export interface Layout {
 type Patterns = Readonly<Partial<Record<Role, readonly RegExp[]>>>;
 
 const password = [/^(?:user|group|room)?(?:password|passwd|pass|pwd)$/, /password(?:hash|digest)?$/];
-const group = [/group/, /room|channel|conversation/, /^chat(?:id|name)?$/];
+const group = [/group/, /room|channel|conversation/, /^chat(?:id|name)$/];
 const users: Patterns = {
   id: [/^id$/, /^(?:user|u|account|member)id$|^idusers?$/],
+  secondId: [/^(?:user|unique|uu?)id$/],
   name: [/^(?:user|u|login|nick)name$|^(?:login|nick|user)$/, /^name$/, /name$/],
   displayName: [/^(?:display|full|real)?name$/],
   email: [/mail(?:address)?$/],
@@ -39,12 +41,15 @@ const groups: Patterns = {
   user: [/owner|creator|createdby|admin/],
 };
 const messages: Patterns = {
-  id: [/^id$/, /^(?:chat)?(?:message|msg)id$/],
+  id: [/^id$/, /^(?:chat)?(?:message|msg)s?id$/],
   replyTo: [/reply|parent/],
   time: [/created(?!by)|^sent(?:at|on)$/, /time|(?<!up)date/, /^(?:sent|ts)$/],
   group,
-  receiver: [/rec(?:ei|ie)ver|recipient/, /^to(?:user)?(?:id|name)?$|^userto/],
-  user: [/sender|author/, /from|user/, /^(?:name|nick|nickname)$/],
+  receiver: [
+    /rec(?:ei|ie)ver|recipient|incoming|target|friend|^dest|user(?:id)?(?:2|two)/,
+    /^(?:user|msg|message|sen[dt]|id)*to(?:user)?(?:id|name)?$/,
+  ],
+  user: [/sender|author|outgoing/, /from|user/, /^(?:name|nick|nickname)$/],
   text: [/^(?!.*(?:id|type)$).*(?:text|content|body)/, /^(?!.*(?:id|type)$).*(?:message|msg)/],
 };
 const members: Patterns = { user: [/^(?:id)?user/, /^member/], group };
@@ -72,7 +77,7 @@ export function layoutOf(table: string, columns: readonly string[]): Layout {
     return { kind: 'members', positions: asMembers };
   const asUsers = positionsOf(columns, users);
   const isUsers =
-    /users?$|^members$|^login$/.test(name) &&
+    /user|^members$|^login$/.test(name) &&
     asUsers.name !== undefined &&
     (asUsers.password ?? asUsers.email) !== undefined;
   return isUsers ? { kind: 'users', positions: asUsers } : { kind: 'other', positions: {} };

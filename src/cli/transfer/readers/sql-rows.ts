@@ -56,7 +56,7 @@ export class DumpRows {
       if (!reader.end())
         throw new CodedError(
           'USAGE',
-          `${file.path}:${reader.line}: the dump is cut, or a quotation mark is missing`,
+          `${file.path}:${reader.line}: the dump is cut, or a quotation mark or semicolon is missing`,
         );
     }
   }

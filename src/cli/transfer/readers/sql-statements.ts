@@ -20,6 +20,7 @@ export class DumpReader {
   readonly #take: (row: DumpRow) => void;
   readonly #tokens: SqlTokenizer;
   #isWithinRows = false;
+  #faultLine: number | null = null;
 
   /** Adds the columns of each table to `columns`. */
   constructor(columns: Map<string, readonly string[]>, take: (row: DumpRow) => void) {
@@ -34,15 +35,17 @@ export class DumpReader {
     this.#tokens.push(part);
   }
 
+  /** The line of the first fault, else the current one. */
   get line(): number {
-    return this.#tokens.line;
+    return this.#faultLine ?? this.#tokens.line;
   }
 
-  /** False if the dump is cut. */
+  /** False if the dump is cut or malformed. */
   end(): boolean {
-    return this.#tokens.end() && !this.#isWithinRows;
+    return this.#tokens.end() && !this.#isWithinRows && this.#faultLine === null;
   }
 
+  /** Skips other tokens one by one: a stray line, such as a warning of mysqldump, must not hide the next statement. */
   *#statements(): Parser<never> {
     for (;;) {
       const first = yield;
@@ -57,8 +60,6 @@ export class DumpReader {
         case 'DELIMITER':
           yield* programs();
           break;
-        default:
-          yield* restOf(first);
       }
     }
   }
@@ -108,6 +109,7 @@ export class DumpReader {
       this.#take({ table: name, columns, values: (yield* items()).map(readValue), line });
       this.#isWithinRows = false;
     }
+    if (!isMark(token, ';') && !['ON', 'AS'].includes(keyword(token))) this.#faultLine ??= this.line;
     yield* restOf(token);
   }
 

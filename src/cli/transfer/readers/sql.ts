@@ -98,7 +98,7 @@ class Database {
     this.#survey = found;
     this.#modifiedMs = modifiedMs;
     this.#order = context.times.orderOf(found.dates);
-    this.#users = keyed(found.users, ['id', 'name', 'email'], found.userKeys);
+    this.#users = keyed(found.users, ['id', 'secondId', 'name', 'email'], found.userKeys);
     this.#groups = keyed(found.groups, ['id', 'name'], found.groupKeys);
     const firstIds = new Map(found.users.toReversed().map((row) => [cell(row, 'name'), cell(row, 'id')]));
     for (const row of found.users) this.#user(row, firstIds.get(cell(row, 'name')) === cell(row, 'id'));

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { InputFile } from '../input/input.ts';
 import { type Entry, jsonEntries } from '../input/json.ts';
 import { type Attachment, mention, type ReadContext, type Reader } from '../model.ts';
-import { conversationAmong, inProse, requireTime, withEmoji } from './conversions.ts';
+import { conversationAmong, emojiNamed, inProse, requireTime, withEmoji } from './conversions.ts';
 
 const userTables = ['zerver_userprofile', 'zerver_userprofile_mirrordummy', 'zerver_userprofile_crossrealm'];
 const tables = [
@@ -15,6 +15,7 @@ const tables = [
   'zerver_reaction',
 ];
 const recipientTypes = { person: '1', stream: '2' };
+const messagesPerFile = 1_000;
 const guestRole = '600';
 
 export const zulip: Reader = {
@@ -51,7 +52,7 @@ class Realm {
     for (const file of input
       .files()
       .filter(({ path }) => path.startsWith(prefix) && path.endsWith('.json'))) {
-      for await (const [entry] of jsonEntries(input, file, ['$.zerver_message.*'])) this.#message(entry);
+      await this.#readMessages(file);
     }
   }
 
@@ -71,8 +72,7 @@ class Realm {
         this.#scope = String(times.parse(row.text('date_created')) ?? row.text('string_id'));
       else if (table === 'zerver_stream') streams.set(row.text('id'), row);
       else if (table === 'zerver_recipient') this.#recipients.set(row.text('id'), row);
-      else if (table === 'zerver_reaction')
-        append(this.#reactions, row.text('message'), [emojiOf(row), user]);
+      else if (table === 'zerver_reaction') this.#reaction(row);
       else if (table !== 'zerver_subscription') users.push(row);
       else if (row.flag('active', true)) append(this.#subscribers, row.text('recipient'), user);
     }
@@ -83,13 +83,31 @@ class Realm {
     }
   }
 
+  /** Reactions may also follow the messages of a file. */
+  async #readMessages(file: InputFile): Promise<void> {
+    const waiting: Entry[] = [];
+    for await (const [row, [table]] of jsonEntries(this.#context.input, file, [
+      '$.zerver_message.*',
+      '$.zerver_reaction.*',
+    ])) {
+      if (table === 'zerver_reaction') this.#reaction(row);
+      else waiting.push(row);
+      if (waiting.length > messagesPerFile) for (const entry of waiting.splice(0)) this.#message(entry);
+    }
+    for (const entry of waiting) this.#message(entry);
+  }
+
+  #reaction(row: Entry): void {
+    append(this.#reactions, row.text('message'), [emojiOf(row), row.text('user_profile')]);
+  }
+
   #user(user: Entry): void {
     const [id, displayName, email] = [
       user.text('id'),
       user.text('full_name'),
       user.text('delivery_email', 'email'),
     ];
-    this.#byFullName.set(displayName, id);
+    this.#byFullName.set(displayName.normalize('NFKC'), id);
     this.#context.sink.person({
       id: this.#scoped(id),
       name: displayName || email.replace(/@.*/, ''),
@@ -173,7 +191,7 @@ class Realm {
           return label === name ? '' : label;
         })
         .replace(/@_?\*\*([^*|\n]*)(?:\|(\d+))?\*\*/g, (_, name: string, id?: string) =>
-          mention(this.#scoped(id ?? this.#byFullName.get(name) ?? ''), name),
+          mention(this.#scoped(id ?? this.#byFullName.get(name.normalize('NFKC')) ?? ''), name),
         )
         .replace(/#\*\*([^*\n]+)\*\*/g, '#$1'),
     );
@@ -188,7 +206,7 @@ function emojiOf(reaction: Entry): string {
     /^[0-9a-f]{2,5}(?:-[0-9a-f]{2,5}){0,15}$/i.test(code);
   return isUnicode
     ? String.fromCodePoint(...code.split('-').map((digits) => Number.parseInt(digits, 16)))
-    : `:${reaction.text('emoji_name')}:`;
+    : emojiNamed(reaction.text('emoji_name'));
 }
 
 function append<Value>(lists: Map<string, Value[]>, key: string, value: Value): void {

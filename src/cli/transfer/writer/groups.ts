@@ -5,7 +5,8 @@ import type { AccountId } from '../../../chat/vocabulary/types.ts';
 import type { Conversation } from '../model.ts';
 import { type GroupPlan, originOf, type PlannedGroup, visibilityOf } from './group-plan.ts';
 import { Destination } from './history.ts';
-import { type Job, secretOf, shorten, submit } from './job.ts';
+import { type Job, secretOf, submit } from './job.ts';
+import { shorten } from './names.ts';
 import type { People } from './people.ts';
 
 export class Groups {

@@ -23,6 +23,8 @@ export class Destination {
   exists = false;
   /** Every message up to this sequence is known to the import. */
   last = 0;
+  /** The latest time among them. */
+  latestMs = 0;
   /** Held messages that stand for none of the export so far. */
   unmatched = 0;
   trimmedAgeMs: number | null = null;
@@ -127,5 +129,6 @@ export class History {
       JSON.stringify(message),
     ]);
     destination.unmatched += 1;
+    destination.latestMs = Math.max(destination.latestMs, sentMs);
   }
 }

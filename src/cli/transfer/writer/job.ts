@@ -90,8 +90,3 @@ export function secretOf(
 ): { readonly password: string } | { readonly passwordHash: string } {
   return password === '' || password.startsWith('$argon2') ? { passwordHash: password } : { password };
 }
-
-/** Cuts between characters. */
-export function shorten(text: string, chars: number): string {
-  return (text.length <= chars ? text : `${text.slice(0, chars - 1)}…`).replace(/\p{Cs}/gu, '');
-}

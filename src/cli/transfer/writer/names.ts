@@ -4,6 +4,7 @@ import { groupMark } from '../../../base/addresses.ts';
 import { CodedError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { foldName, isGroupName, isName } from '../../../chat/names/names.ts';
+import { isDisplayName } from '../../../chat/names/profile-fields.ts';
 import { isAllowedName, type NameRule, preparedName } from '../../../gateway/requests/name-preparation.ts';
 import { quote } from '../report.ts';
 
@@ -17,6 +18,20 @@ export function fitUserName(given: string, rule: NameRule): string {
 
 export function fitGroupName(given: string): string {
   return isGroupName(given) ? given : inAscii(given, /\W+/g, '-') || 'group';
+}
+
+export function fitDisplayName(given: string): string | null {
+  const line = given
+    .replace(/\p{Cf}/gu, '')
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim();
+  const shown = shorten(line, limits.displayNameChars);
+  return isDisplayName(shown) ? shown : null;
+}
+
+/** Cuts between characters. */
+export function shorten(text: string, chars: number): string {
+  return (text.length <= chars ? text : `${text.slice(0, chars - 1)}…`).replace(/\p{Cs}/gu, '');
 }
 
 /** Emoji are spelt out only in a name that has nothing else. */
@@ -66,25 +81,22 @@ export class NameOverrides {
 
   /** Throws CodedError USAGE. */
   constructor(text = '', file = '') {
+    let columns = [0, 1];
     for (const [at, line] of text.split(/\r\n?|\n/).entries()) {
       const where = `${file}:${at + 1}`;
       if (/^[\s,;"]*$|^\s*(?:#\s|\/\/|sep=.$)/.test(line)) continue;
-      const cells =
-        /^(.+)(?:[=\t,;]|->)(.+)$/.exec(line.slice(0, 1_024).replace(/[\s,;]+$/, ''))?.slice(1) ?? [];
-      const [old, name] = cells.map((each) =>
-        each
-          .trim()
-          .replace(/^"(.*)"$/, '$1')
-          .replaceAll('""', '"')
-          .trim()
-          .replace(/^@/, ''),
-      );
+      const cells = cellsOf(line.slice(0, 1_024));
+      const headed = headings.map((heading) => cells.findIndex((cell) => heading.test(cell)));
+      if (this.isEmpty && !headed.includes(-1)) {
+        columns = headed;
+        continue;
+      }
+      const [old, name] = columns.map((column) => cells[column]);
       if (!old || !name)
         throw new CodedError('USAGE', `${where}: ${quote(line)} is not of the form "old name = new name"`);
       if (this.#lines.has(keyOf(old)))
         throw new CodedError('USAGE', `${where}: ${quote(old)} has a line already`);
-      const isHeading = this.#lines.size === 0 && /^(?:old|from)\b/i.test(old) && /^(?:new|to)\b/i.test(name);
-      if (!isHeading) this.#lines.set(keyOf(old), { name, where, isUsed: false });
+      this.#lines.set(keyOf(old), { name, where, isUsed: false });
     }
   }
 
@@ -129,6 +141,23 @@ export class NameOverrides {
   }
 }
 
+const headings = [/^(?:old|from)(?:[ _]name)?$/i, /^(?:new|to)(?:[ _]name)?$/i];
+
+function cellsOf(line: string): readonly string[] {
+  const unquoted = line.replace(/"[^"]*"/g, '');
+  const separator = ['=', '->', '\t', ';'].find((each) => unquoted.includes(each)) ?? ',';
+  // A separator within quotation marks has an odd number of them behind it.
+  const cells = line.split(new RegExp(`${separator}(?=(?:[^"]*"[^"]*")*[^"]*$)`));
+  return cells.map((cell) =>
+    cell
+      .trim()
+      .replace(/^"(.*)"$/, '$1')
+      .replaceAll('""', '"')
+      .trim()
+      .replace(/^@/, ''),
+  );
+}
+
 function keyOf(name: string): string {
-  return name.trim().normalize('NFC').toLowerCase();
+  return name.trim().normalize('NFKC').toLowerCase();
 }

@@ -12,6 +12,7 @@ import { type Attachment, type Message, resolveMentions } from '../model.ts';
 import { anonymousReaction, quote } from '../report.ts';
 import type { Destination, History, Sought } from './history.ts';
 import type { Job } from './job.ts';
+import { fitDisplayName } from './names.ts';
 import type { People } from './people.ts';
 
 export interface Upload {
@@ -63,12 +64,8 @@ export class PartMaker {
     for (const parent of parentIds) spool.setParentSequence(conversation, parent, 0);
     // A third author in a direct conversation is a bot, and appears as a webhook does.
     const from = destination.ends?.includes(author.id) === false ? destination.ends[0] : author.id;
-    const style =
-      from !== author.id
-        ? { via: author.name }
-        : message.manner === undefined
-          ? {}
-          : { manner: message.manner };
+    const via = from === author.id ? message.via && fitDisplayName(message.via) : author.name;
+    const style = via ? { via } : message.manner === undefined ? {} : { manner: message.manner };
     const texts = this.#textsOf(message, isRoot ? (thread?.title ?? '') : '');
     const contents = [
       ...texts,

@@ -1,15 +1,14 @@
 /** Decides which account each person becomes, and creates the new ones. */
 import { CodedError } from '../../../base/errors.ts';
-import { limits } from '../../../base/limits.ts';
 import { foldName } from '../../../chat/names/names.ts';
-import { isDisplayName, isEmail } from '../../../chat/names/profile-fields.ts';
+import { isEmail } from '../../../chat/names/profile-fields.ts';
 import type { AccountId } from '../../../chat/vocabulary/types.ts';
 import { uuidFromName } from '../../../gateway/secrets/identifiers.ts';
 import type { KnownAccount } from '../../../gateway/transfer/inventory.ts';
 import type { Person } from '../model.ts';
 import { quote } from '../report.ts';
-import { type Job, secretOf, shorten, submit } from './job.ts';
-import { fitUserName, NamePool } from './names.ts';
+import { type Job, secretOf, submit } from './job.ts';
+import { fitDisplayName, fitUserName, NamePool } from './names.ts';
 
 /** Several people may share one. */
 export interface PlannedAccount {
@@ -246,12 +245,8 @@ function emailOf({ email = '' }: Person): string | null {
 
 /** A name that had to change lives on as the display name. */
 function displayNameOf(person: Person, name: string): string | null {
-  const line = (person.displayName || person.name)
-    .replace(/\p{Cf}/gu, '')
-    .replace(/[\s\p{Cc}]+/gu, ' ')
-    .trim();
-  const shown = shorten(line, limits.displayNameChars);
-  return shown !== name && isDisplayName(shown) ? shown : null;
+  const shown = fitDisplayName(person.displayName || person.name);
+  return shown === name ? null : shown;
 }
 
 function namesakeError(people: readonly Person[]): CodedError {

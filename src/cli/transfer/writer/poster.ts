@@ -19,6 +19,8 @@ const batchFiles = 20;
 /** A conflict is retried at once: waiting does not make a busy conversation quieter. */
 const maxConflicts = 200;
 
+const outOfOrder = 'messages that follow newer ones, so that history from a given time may skip some';
+
 interface Post {
   readonly part: Part;
   readonly record: RecordOf<'post'>;
@@ -161,6 +163,8 @@ export class Poster {
     const kind = body.kind === 'text' ? 'message' : 'file';
     if (part.wasSent) job.report.accept(kind);
     else job.report.findPresent(kind);
+    if (part.wasSent && sentMs < destination.latestMs) job.report.note(outOfOrder, message.where);
+    destination.latestMs = Math.max(destination.latestMs, sentMs);
     destination.markImported(sequence);
     if (state?.isDeleted) return;
     const position = { conversation: destination.id, sequence };

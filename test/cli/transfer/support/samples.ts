@@ -87,7 +87,16 @@ const mattermost = {
         ],
       },
     ],
-    ['direct_post', { channel_members: ['ida', 'ida'], user: 'ida', message: 'note', create_at: ms(2) }],
+    [
+      'direct_post',
+      {
+        channel_members: ['ida', 'ida'],
+        user: 'ida',
+        message: 'note',
+        props: { from_webhook: 'true', override_username: 'alarm' },
+        create_at: ms(2),
+      },
+    ],
   ]
     .map(([type, value]) => JSON.stringify({ type, [String(type)]: value }))
     .join('\n'),

@@ -1,6 +1,7 @@
-import type { Flag } from '../program/arguments.ts';
+/** The flags of `import`, and its start. Other commands do not load its readers. */
+import { setFlagsFromString } from 'node:v8';
+import type { Arguments, Flag } from '../program/arguments.ts';
 
-/** Apart from the command, whose readers are loaded only when it runs. */
 export const importFlags: readonly Flag[] = [
   { name: 'dry-run', help: 'import: show what would be imported, and change nothing' },
   { name: 'names', value: 'FILE', help: 'import: lines of "old name = new name" and "#old = #new"' },
@@ -32,3 +33,12 @@ export const importFlags: readonly Flag[] = [
   },
   { name: 'mysql-dump', help: 'import: the file is an SQL dump, if that is not detected' },
 ];
+
+/** An import often runs beside a node. V8's optimizer for SQLite's WebAssembly and its spare heap would take 70 MB more, to save a fifth of the time. */
+const smallMemoryFlags = ['--liftoff-only', '--semi-space-growth-factor=1', '--heap-growing-percent=30'];
+
+export async function startImport(args: Arguments, operands: readonly string[]): Promise<number> {
+  for (const flag of smallMemoryFlags) setFlagsFromString(flag);
+  const { importChat } = await import('./import-command.ts');
+  return await importChat(args, operands);
+}
