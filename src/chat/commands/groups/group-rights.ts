@@ -88,9 +88,9 @@ export function endMembership(
   const members = new Set([member.id]);
   conversations.leave(group, member.id);
   preferences.remove(member.id, id);
+  // Neither a removed member nor one who could make links may keep a way back.
+  if (reason === 'removed' || moderates(context.tables, group, member)) details.revokeLinks(id);
   details.removeModerator(id, member.id);
-  // A removed member must not come back through a link that it knows.
-  if (reason === 'removed') details.revokeLinks(id);
   context.emit({
     kind: 'member-left',
     group: id,

@@ -15,6 +15,7 @@ export const setGroupPassword = command({
     const error = hashError(passwordHash);
     if (error !== null) return reject(error);
     context.tables.conversations.changeGroup(group, (changed) => changed.setPassword(passwordHash));
+    if (passwordHash !== null) context.tables.details.revokeLinks(group.id);
     announceChange(context, group, 'password');
     return accept({ kind: 'group-changed', group: group.id, name: group.name });
   },

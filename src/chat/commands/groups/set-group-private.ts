@@ -15,6 +15,7 @@ export const setGroupPrivate = command({
     if (typeof group === 'string') return reject(group);
     // A port would show the group to everybody who connects.
     if (isPrivate && group.listenerPort !== null) return reject('DENIED');
+    if (isPrivate && group.visibility === 'public') context.tables.details.revokeLinks(group.id);
     context.tables.conversations.changeGroup(group, (changed) =>
       changed.setVisibility(isPrivate ? 'private' : 'public'),
     );

@@ -21,6 +21,7 @@ export const setModerator = command({
     const others = details.of(group.id).moderators.filter((account) => account !== member.id);
     if (isModerator && others.length >= limits.moderatorsPerGroup) return reject('LIMIT_REACHED');
     details.change(group.id, { moderators: isModerator ? [...others, member.id] : others });
+    if (!isModerator) details.revokeLinks(group.id);
     announceChange(context, group, 'moderators');
     return accept({ kind: 'group-changed', group: group.id, name: group.name });
   },
