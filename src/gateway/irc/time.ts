@@ -1,7 +1,10 @@
 /** Timestamps of IRCv3. */
 
+/** Later times, which only an import brings, have no timestamp. */
+const latestMs = Date.UTC(9999, 11, 31);
+
 export function formatTime(wallMs: number): string {
-  return new Date(wallMs).toISOString();
+  return new Date(Math.min(wallMs, latestMs)).toISOString();
 }
 
 /** Reads `timestamp=2026-04-01T12:00:00.000Z`, also with another precision or an offset. Null for anything else. */
