@@ -10,8 +10,9 @@ const none: readonly HookView[] = [];
 /** Part of the replicated state: all versions must write the same text. */
 const ownerChanged = 'its maker has gone: resume it if its address is right';
 
-export function takesPosts({ direction, bot }: HookView): boolean {
-  return direction === 'in' || bot !== undefined;
+/** A suspended bot may have passed to a new owner, who has not agreed to what it sends in their name. */
+export function takesPosts({ direction, bot, suspended }: HookView): boolean {
+  return direction === 'in' || (bot !== undefined && !suspended);
 }
 
 export class Hooks {

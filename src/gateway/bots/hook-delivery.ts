@@ -59,7 +59,11 @@ export class HookDelivery {
     const trigger = await this.#triggerOf(hook, present);
     if (trigger === null) return { kind: 'done' };
     const { message, state } = present;
-    const entry = entryOf(message, nameOf(view, message.from), addressOf(view, message), state);
+    // A press replies to the message with the button, and so is not itself in that message's thread.
+    const thread =
+      trigger.type === 'button' ? view.threads.rootOf(hook.conversation, message.replyTo ?? 0) : undefined;
+    const placed = thread === undefined ? state : { ...state, thread };
+    const entry = entryOf(message, nameOf(view, message.from), addressOf(view, message), placed);
     const event = { hook, trigger, entry, sender: message.from };
     // Somebody waits for the result, and decides whether to try again.
     const isInteractive = trigger.type !== 'message';

@@ -61,6 +61,39 @@ t.test('links: end with their time, and when somebody is removed', async (t) => 
   t.equal(enter(), 'group-changed');
 });
 
+t.test('links: end when access to the group narrows', async (t) => {
+  const narrowing: Command[] = [
+    { kind: 'leave-group', name },
+    { kind: 'set-moderator', name, member: 'cy', isModerator: false },
+    { kind: 'set-group-private', name, isPrivate: true },
+    { kind: 'set-group-password', name, passwordHash: 'h' },
+  ];
+  for (const command of narrowing) {
+    const world = team();
+    world.raw({ kind: 'create-group-link', name, codeHash, lifetimeMs: 1_000 }, ann);
+    world.raw({ kind: 'leave-group', name }, bob);
+    t.equal(world.machine.details.of(conversation).links.length, 1);
+    world.raw(command, ann);
+    t.equal(
+      said(world.raw({ kind: 'join-by-link', conversation, codeHash }, bob)),
+      'INVITATION_INVALID',
+      command.kind,
+    );
+  }
+});
+
+t.test('bots: post for a new owner only after that owner has resumed them', async (t) => {
+  const world = team();
+  const bot = { command: null, description: '', form: 'conclave' } as const;
+  world.raw({ kind: 'create-hook', to: '#team', name: 'bot', url: 'https://example.org', bot }, ann);
+  const hook = world.index;
+  world.raw({ kind: 'leave-group', name }, ann);
+  const post = () => said(world.raw({ kind: 'post-to-hook', hook, text: 'hi' }, bob));
+  t.equal(post(), 'UNKNOWN_HOOK');
+  world.raw({ kind: 'resume-hook', hook }, bob);
+  t.equal(post(), 'sent');
+});
+
 t.test('format 4: keeps its rule for names and gets no new rows', async (t) => {
   const world = team(4);
   for (const user of ['eli.k', 'a'.repeat(21)]) {

@@ -72,6 +72,13 @@ t.test('bot: a command is answered with buttons, and a press comes back with its
     length: 3,
     1: { type: 'button', data: { from: 'bob', value: 'v7', replyTo: sequence } },
   });
+  await say('/deploy blog', { thread: 1 });
+  const inThread = await answer(/^blog\?$/);
+  await bob.change({ ...press, sequence: inThread.sequence });
+  const pressed = await bob.next(
+    (frame) => frame.text === 'pressed go' && Number(frame.index) > Number(inThread.index),
+  );
+  t.equal(pressed.thread, 1, 'the answer to a press stays in the thread');
   await ann.change({ op: 'remove-hook', id: hook.id });
   t.match(await bob.change(press), { code: 'UNKNOWN_HOOK' });
 });

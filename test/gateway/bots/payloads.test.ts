@@ -200,3 +200,16 @@ t.test('body: work is limited by what is shown, not by what is sent', async (t) 
   await t.rejects(read({ text: '*a* '.repeat(200_000) }), { code: 'TOO_LONG' });
   t.match(await read({ alerts: Array(10_000).fill(servicePayloads.grafana.alerts[0]) }), '9990 more');
 });
+
+t.test('payloads: bodies of too many parts are refused', async (t) => {
+  const refusal = { code: 'TOO_LONG' };
+  const part = '--b\r\nContent-Disposition: form-data; name="a"; filename="a"\r\n\r\nx\r\n';
+  await t.rejects(
+    readPayload(Buffer.from(`${part.repeat(101)}--b--`), 'multipart/form-data; boundary=b'),
+    refusal,
+  );
+  await t.rejects(readPayload(Buffer.from(`{"text":"x","a":[${'{},'.repeat(125_000)}1]}`)), refusal);
+  const labels = await readPayload(Buffer.from(JSON.stringify({ ...Array(40_000).fill(1) })));
+  t.throws(() => labels.entries(''), refusal);
+  t.equal((await readPayload(Buffer.from('text=100%+%c3%A4%2B%4'))).text('text'), '100% ä+%4');
+});

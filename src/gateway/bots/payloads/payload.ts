@@ -45,7 +45,12 @@ export class Payload {
   /** The keys of an object with their texts. */
   entries(path: string): readonly (readonly [string, string])[] {
     const value = this.#read(path);
-    return isObject(value) ? Object.entries(value).map(([key, inner]) => [key, textOf(inner)]) : [];
+    if (!isObject(value)) return [];
+    return Object.keys(value).map((key) => {
+      this.#charge(key);
+      this.#charge(value[key]);
+      return [key, textOf(value[key])];
+    });
   }
 
   #read(path: string): unknown {
@@ -53,12 +58,16 @@ export class Payload {
     for (const key of path === '' ? [] : path.split('.')) {
       value = isObject(value) && Object.hasOwn(value, key) ? value[key] : undefined;
     }
+    this.#charge(value);
+    return value;
+  }
+
+  #charge(value: unknown): void {
     const size =
       typeof value === 'string' ? value.length : Array.isArray(value) ? value.length * accessCost : 0;
     this.#budget.left -= accessCost + size;
     if (this.#budget.left < 0)
       throw new CodedError('TOO_LONG', 'The message has too much text or too many parts.');
-    return value;
   }
 }
 
