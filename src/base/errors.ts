@@ -102,6 +102,11 @@ export const errorTable = {
   NOT_A_VOTER: { text: 'The node is no voter.', http: 409, retry: false },
   LAST_VOTER: { text: 'The last voter cannot be removed.', http: 409, retry: false },
   TOO_MANY_MEMBERS: { text: 'The cluster has as many members as it may have.', http: 409, retry: false },
+  UPGRADE_PENDING: {
+    text: 'This works ten minutes after all nodes have been upgraded.',
+    http: 409,
+    retry: false,
+  },
   NOT_IMPLEMENTED: { text: 'Not implemented in this version.', http: 501, retry: false },
   INTERNAL: { text: 'Internal error.', http: 500, retry: false },
   // Errors at startup.

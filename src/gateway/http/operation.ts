@@ -29,7 +29,7 @@ export interface Operation {
 }
 
 const everywhere: readonly ErrorCode[] = ['BAD_REQUEST', 'DENIED', 'RATE_LIMITED', 'UNAVAILABLE', 'INTERNAL'];
-const ofChanges: readonly ErrorCode[] = ['BUSY', 'LOW_SPACE', 'UNKNOWN_OUTCOME'];
+const ofChanges: readonly ErrorCode[] = ['BUSY', 'LOW_SPACE', 'UNKNOWN_OUTCOME', 'UPGRADE_PENDING'];
 const ofKeys: readonly ErrorCode[] = ['CONFLICT', 'TOO_MANY_IN_FLIGHT', 'LIMIT_REACHED'];
 
 const idempotencyKey = Type.Optional(

@@ -58,7 +58,7 @@ import { scopeFault } from './scopes.ts';
 import { TokenService } from './token-service.ts';
 
 export interface ServiceOptions {
-  readonly engine: Pick<Engine<Result, ChatEvent>, 'propose' | 'barrier'>;
+  readonly engine: Pick<Engine<Result, ChatEvent>, 'propose' | 'barrier' | 'status'>;
   readonly view: ChatView;
   readonly store: Pick<StateStore, 'readStream'>;
   readonly presence: PresenceView;
@@ -259,7 +259,28 @@ export class Service {
   }
 
   #propose(context: ConnectionContext, command: Command, numbering: Numbering | null): Promise<Reply> {
-    return this.propose(context, command, numbering).then((outcome) => this.#answer(context, outcome));
+    return this.propose(context, command, numbering).then((outcome) =>
+      outcome.kind === 'refused' && this.#lacksFormat(command)
+        ? this.#refuseForFormat(context, command, numbering)
+        : this.#answer(context, outcome),
+    );
+  }
+
+  #lacksFormat(command: Command): boolean {
+    return formatOf(command) > (this.#options.engine.status().format ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** A final answer: clients repeat UNAVAILABLE, and their later messages would wait until the upgrade is over. */
+  async #refuseForFormat(
+    context: ConnectionContext,
+    command: Command,
+    numbering: Numbering | null,
+  ): Promise<Reply> {
+    // This node may be behind one that has applied an earlier attempt.
+    await this.barrier();
+    return this.#lacksFormat(command)
+      ? this.#authentication.refuse(context, 'UPGRADE_PENDING', numbering)
+      : this.#propose(context, command, numbering);
   }
 
   propose(

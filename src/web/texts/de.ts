@@ -73,6 +73,7 @@ export const de: Catalogue = {
     EMAIL_TAKEN: 'Diese E-Mail-Adresse gehört zu einem anderen Konto.',
     BAD_DISPLAY_NAME: 'Ein Anzeigename hat 1 bis 64 Zeichen in einer Zeile.',
     INVITATION_INVALID: 'Diese Einladung ist unbekannt, verbraucht oder abgelaufen.',
+    UPGRADE_PENDING: 'Das geht erst zehn Minuten, nachdem alle Knoten aktualisiert wurden.',
     LIMIT_REACHED: 'Das Limit des Clusters ist erreicht.',
     RATE_LIMITED: 'Zu viele Versuche. Bitte versuche es später noch einmal.',
     ACCOUNT_DISABLED: 'Dieses Konto ist deaktiviert. Wende dich an einen Administrator.',

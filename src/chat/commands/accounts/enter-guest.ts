@@ -1,6 +1,5 @@
 import { limits } from '../../../base/limits.ts';
 import { omitFromFingerprint, optionalLiteral, text } from '../../codecs/fields.ts';
-import { formatOfName } from '../../names/names.ts';
 import { isUuid } from '../../names/uuid.ts';
 import { command } from '../command.ts';
 import { accept, reject } from '../context.ts';
@@ -13,7 +12,7 @@ import { createAccount, nameError } from './new-account.ts';
 export const enterGuest = command({
   kind: 'enter-guest',
   tag: 64,
-  since: ({ name }) => Math.max(2, formatOfName(name)),
+  since: 2,
   by: 'anybody',
   opensSession: true,
   fields: {
