@@ -6,7 +6,6 @@
 import { unreachable } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError, errorTable } from '../../base/errors.ts';
-import { limits } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import { encodeProposal, formatOf } from '../../chat/commands/proposal-codec.ts';
 import type { Command } from '../../chat/commands/registry.ts';
@@ -24,19 +23,17 @@ import {
   type ReadRequest,
 } from '../../protocol/operations.ts';
 import { isRead } from '../../protocol/request-kinds.ts';
-import type { MessageEntry, Reply, Success, UserEntry } from '../../protocol/requests.ts';
+import type { MessageEntry, Reply } from '../../protocol/requests.ts';
 import type { Engine, Outcome } from '../../replication/ports/engine.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import { AddressLimits } from '../connections/address-limits.ts';
 import type { ConnectionContext } from '../connections/context.ts';
 import type { Counters } from '../connections/counters.ts';
 import type { Uploads } from '../files/uploads.ts';
-import { ConversationReads, type PresenceView } from '../reads/conversation-reads.ts';
+import type { PresenceView } from '../reads/conversation-reads.ts';
 import { HistoryReader } from '../reads/history.ts';
-import { MessageSearch, type SearchPort } from '../reads/message-search.ts';
-import { readPeople, readPicture } from '../reads/people-reads.ts';
+import type { SearchPort } from '../reads/message-search.ts';
 import { ReadBarrier } from '../reads/read-barrier.ts';
-import { ThreadReads } from '../reads/thread-reads.ts';
 import type { Hasher } from '../secrets/hasher.ts';
 import type { SecureBytes } from '../secrets/identifiers.ts';
 import { AccountService } from './account-service.ts';
@@ -52,8 +49,9 @@ import { type OutboundPorts, OutboundService } from './outbound-service.ts';
 import { PasswordlessLogin } from './passwordless-login.ts';
 import { isPublic, type Policy } from './policy.ts';
 import { proposalOf } from './proposal.ts';
+import { ReadService } from './read-service.ts';
 import { ReceiptAnswers } from './receipt-answers.ts';
-import { answeredAs, type ProposeOwn, readRejection, receipt, refused, rejection } from './replies.ts';
+import { answeredAs, type ProposeOwn, readRejection, refused, rejection } from './replies.ts';
 import { scopeFault } from './scopes.ts';
 import { TokenService } from './token-service.ts';
 
@@ -93,19 +91,14 @@ export class Service {
   readonly #amendments: AmendmentService;
   readonly #entrance: PasswordlessLogin;
   readonly #groups: GroupService;
-  readonly #reads: ConversationReads;
-  readonly #threads: ThreadReads;
+  readonly #reads: ReadService;
   readonly #outbound: OutboundService;
-  readonly #search: MessageSearch;
   readonly #successes: ReceiptAnswers;
 
   constructor(options: ServiceOptions) {
     this.#options = options;
     this.#barrier = new ReadBarrier(options.engine, options.clock);
     this.history = new HistoryReader(options);
-    this.#search = new MessageSearch(options.view, this.history, options.search ?? null);
-    this.#reads = new ConversationReads(options.view, options.presence);
-    this.#threads = new ThreadReads(options.view, this.history);
     this.#successes = new ReceiptAnswers(options.view, options.presence);
     this.proposeOwn = (command) =>
       options.engine.propose(encodeProposal({ numbering: null, actor: null, command }), formatOf(command));
@@ -129,6 +122,16 @@ export class Service {
     this.hooks = new HookService({ ...shared, history: this.history, hooks: options.hooks ?? null });
     this.#outbound = new OutboundService(options.outbound ?? {}, shared.propose);
     this.tokens = new TokenService(this.#authentication, shared);
+    const { history, accounts, tokens, hooks } = this;
+    this.#reads = new ReadService({
+      ...options,
+      history,
+      accounts,
+      tokens,
+      hooks,
+      amendments: this.#amendments,
+      outbound: this.#outbound,
+    });
   }
 
   /**
@@ -312,83 +315,14 @@ export class Service {
   }
 
   async #read(context: ConnectionContext, request: ReadRequest): Promise<Reply> {
-    const { policy, counters, view } = this.#options;
+    const { policy, counters } = this.#options;
     counters.reads += 1;
     const hidden = !isPublic(request, policy);
     if (hidden && context.identity === null) return rejection('AUTH_REQUIRED');
     await this.#barrier.passFor(request);
     // Entries applied meanwhile may have ended the session or deleted the account.
     if (hidden && context.identity === null) return rejection('AUTH_REQUIRED');
-    switch (request.op) {
-      case 'profile':
-        return this.accounts.profileOf(context);
-      case 'users':
-        return receipt({ op: 'users', users: this.#entries(view.accounts()) });
-      case 'search':
-        if (request.pattern.length > limits.searchPatternChars) return rejection('TOO_LONG');
-        return receipt({ op: 'search', users: this.#entries(view.searchAccounts(request.pattern)) });
-      case 'preview':
-        return receipt({ op: 'preview', preview: await this.#outbound.preview(context, request.url) });
-      case 'online':
-        return receipt({ op: 'online', online: this.#reads.online() });
-      case 'groups':
-        return receipt({
-          op: 'groups',
-          groups: this.#reads.groups(context.identity?.account ?? null, request),
-        });
-      default:
-        if (context.identity === null) return rejection('AUTH_REQUIRED');
-        return receipt(await this.#readOwn(context.identity.account, request));
-    }
-  }
-
-  async #readOwn(account: number, request: Extract<ReadRequest, { op: OwnRead }>): Promise<Success> {
-    const { view, store } = this.#options;
-    switch (request.op) {
-      case 'members':
-        return { op: 'members', members: this.#reads.members(account, request) };
-      case 'conversations':
-        return { op: 'conversations', conversations: this.#reads.conversations(account) };
-      case 'tokens':
-        return this.tokens.list(account);
-      // The connection itself subscribes.
-      case 'watch':
-        return { op: 'watch', on: request.on ?? true };
-      case 'typing': {
-        const conversation = this.history.conversation(account, request.with);
-        if (conversation !== null) this.#options.watchers.typing(account, conversation.id);
-        return { op: 'typing' };
-      }
-      case 'amendments':
-        return { op: 'amendments', amendments: await this.#amendments.read(account, request) };
-      case 'hooks':
-        return { op: 'hooks', hooks: this.hooks.list(account) };
-      case 'commands':
-        return { op: 'commands', commands: this.hooks.commands(account, request.conversation) };
-      case 'push-key':
-        return { op: 'push-key', key: this.#outbound.pushKey() };
-      case 'history':
-        return { op: 'history', messages: await this.history.read(account, request) };
-      case 'people':
-        return { op: 'people', people: readPeople(view, request) };
-      case 'picture':
-        return { op: 'picture', ...(await readPicture(view, store, request.user)) };
-      case 'pins':
-        return { op: 'pins', messages: await this.#threads.pins(account, request.conversation) };
-      case 'thread':
-        return { op: 'thread', messages: await this.#threads.thread(account, request) };
-      case 'threads':
-        return { op: 'threads', threads: await this.#threads.followed(account, request.limit) };
-      case 'find':
-        return await this.#search.find(account, request);
-      default:
-        unreachable(request);
-    }
-  }
-
-  #entries(accounts: readonly { readonly id: number; readonly name: string }[]): readonly UserEntry[] {
-    const { presence } = this.#options;
-    return accounts.map(({ id, name }) => ({ name, online: presence.isOnline(id) }));
+    return await this.#reads.answer(context, request);
   }
 }
 
@@ -411,8 +345,6 @@ function isCommand(request: ChangeRequest): request is CommandRequest {
 function isAmendment(request: ChangeRequest): request is AmendmentRequest {
   return 'amend' in changeOperations[request.op];
 }
-
-type OwnRead = Exclude<ReadRequest['op'], 'profile' | 'users' | 'search' | 'online' | 'groups' | 'preview'>;
 
 function labelled(request: ReadRequest, reply: Reply): Reply {
   return reply.kind === 'receipt' && request.stale === true ? { ...reply, stale: true } : reply;
