@@ -20,7 +20,7 @@ const noFiles: ImporterOptions['files'] = {
   },
 };
 
-function storeOf(world: World): ConstructorParameters<typeof Exporter>[1] {
+export function storeOf(world: World): ConstructorParameters<typeof Exporter>[1] {
   return {
     readStream: async (stream, { from, to, limit }) => {
       world.store();

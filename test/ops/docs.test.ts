@@ -21,6 +21,7 @@ const pages = [
 ];
 const program = [
   'admin',
+  'transfer/import-start',
   'commands/backup',
   'commands/install',
   'commands/keys',

@@ -199,6 +199,7 @@ function contentOf(fields: Fields) {
     body: bodyOf(fields.required('body')),
     sentMs: fields.integer('sentMs'),
     ...(fields.has('inThread') && fields.flag('inThread') ? { inThread: true as const } : {}),
+    ...(fields.has('stepsBack') && fields.flag('stepsBack') ? { stepsBack: true as const } : {}),
   };
 }
 

@@ -13,6 +13,7 @@ const none = {
   moderators: [],
   pins: [],
   links: [],
+  timePeaks: [],
 } as const;
 
 /** The methods that remove something write no row if there is nothing to remove: entries of older formats call them too. */

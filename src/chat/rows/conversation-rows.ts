@@ -71,6 +71,7 @@ export const detailsRow: RowType<ConversationId, ConversationDetails> = rowType(
     moderators: list(integer),
     pins: list(record({ sequence: integer, by: integer, pinnedMs: integer })),
     links: list(record({ codeHash: text, untilMs: integer })),
+    timePeaks: list(integer),
   },
 });
 

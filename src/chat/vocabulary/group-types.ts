@@ -10,7 +10,7 @@ export interface GroupAddress {
 /** Only members know of a group that is not public. An unnamed one has no owner, gets no further members, and has a generated name. */
 export type Visibility = 'public' | 'private' | 'unnamed';
 
-/** The rarely changing part of a conversation. Direct conversations and the lobby have pins only. */
+/** The rarely changing part of a conversation. Direct conversations and the lobby have only pins and time peaks. */
 export interface ConversationDetails {
   readonly conversation: ConversationId;
   readonly topic: string;
@@ -24,6 +24,8 @@ export interface ConversationDetails {
   readonly pins: readonly { readonly sequence: number; readonly by: AccountId; readonly pinnedMs: number }[];
   /** Invitation links: SHA-256 (hex) of the code, and the cluster time of the expiry. */
   readonly links: readonly { readonly codeHash: string; readonly untilMs: number }[];
+  /** Ascending sequences of messages that had the latest time so far when an import appended an older one. */
+  readonly timePeaks: readonly number[];
 }
 
 export interface DetailsView {

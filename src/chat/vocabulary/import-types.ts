@@ -39,6 +39,8 @@ interface MessageFields extends MessagePosition {
   readonly replyTo: number | null;
   /** A reply in the thread of `replyTo`. */
   readonly inThread?: true;
+  /** The message before it is one of the conversation's `timePeaks`. */
+  readonly stepsBack?: true;
   readonly body: MessageBody;
   readonly sentMs: number;
 }
@@ -113,7 +115,7 @@ export type ImportRecord =
   /** `picture`: in base64, or empty. */
   | ({ readonly kind: 'profile'; readonly picture: string } & Omit<ProfileData, 'picture'>)
   /** After the group's members. */
-  | ({ readonly kind: 'details' } & Omit<ConversationDetails, 'pins' | 'links'>)
+  | ({ readonly kind: 'details' } & Omit<ConversationDetails, 'pins' | 'links' | 'timePeaks'>)
   | ({ readonly kind: 'pin'; readonly by: AccountId; readonly pinnedMs: number } & MessagePosition)
   /** After the replies. `sequence`: of the root. */
   | ({ readonly kind: 'thread' } & MessagePosition & Pick<Thread, 'followers'>)

@@ -92,19 +92,18 @@ export class HistoryReader {
     return { conversation: id, from, to: Math.min(last, from + limit - 1) };
   }
 
-  /** First sequence sent at `sinceMs` or later, by binary search: times never decrease within a conversation. */
+  /**
+   * First sequence sent at `sinceMs` or later. Times decrease only behind a time peak, and the peaks rise: up to the first peak that is late
+   * enough, all earlier times precede all later ones.
+   */
   async #firstSince(conversation: string, first: number, last: number, sinceMs: number): Promise<number> {
-    let from = first;
-    let to = last + 1;
-    while (from < to) {
-      const middle = Math.floor((from + to) / 2);
-      const [record] = await this.#store.readStream(conversation, { from: middle, to: middle, limit: 1 });
-      const isLater =
-        record === undefined || decodeMessage(conversation, middle, record.record).sentMs >= sinceMs;
-      if (isLater) to = middle;
-      else from = middle + 1;
-    }
-    return from;
+    const isLater = async (sequence: number): Promise<boolean> => {
+      const [record] = await this.#store.readStream(conversation, { from: sequence, to: sequence, limit: 1 });
+      return record === undefined || decodeMessage(conversation, sequence, record.record).sentMs >= sinceMs;
+    };
+    const peaks = this.#view.details.of(conversation).timePeaks.filter((peak) => peak >= first);
+    const peak = peaks[await bisect(0, peaks.length, (at) => isLater(peaks[at] ?? last))];
+    return await bisect(first, peak ?? last + 1, isLater);
   }
 
   /**
@@ -169,6 +168,17 @@ interface Range {
   readonly conversation: string;
   readonly from: number;
   readonly to: number;
+}
+
+/** The first number below `end` from which on the condition holds, or `end`. */
+async function bisect(start: number, end: number, holds: (at: number) => Promise<boolean>): Promise<number> {
+  let [from, to] = [start, end];
+  while (from < to) {
+    const middle = Math.floor((from + to) / 2);
+    if (await holds(middle)) to = middle;
+    else from = middle + 1;
+  }
+  return from;
 }
 
 function isAscending({ after, since }: HistoryRequest): boolean {

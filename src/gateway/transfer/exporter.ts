@@ -140,6 +140,7 @@ export class Exporter {
     conversation: string | readonly string[],
   ): AsyncGenerator<ExportLine, void, void> {
     const { id, firstSequence, lastSequence, ageMs, settings } = captured;
+    const timePeaks = new Set(settings.details.timePeaks);
     const threadReplies = new Set(settings.threads.flatMap(({ replies }) => replies));
     if (ageMs !== null || firstSequence > 1)
       yield { kind: 'kept', conversation, ageMs, first: firstSequence };
@@ -157,7 +158,11 @@ export class Exporter {
         if (message.to !== null) yield* this.#introduce(message.to);
         if (message.body.kind === 'file') yield* this.#content(message.body.file);
         const line = this.#messageLine(message, conversation);
-        yield threadReplies.has(sequence) ? { ...line, inThread: true } : line;
+        yield {
+          ...line,
+          ...(threadReplies.has(sequence) ? { inThread: true } : {}),
+          ...(timePeaks.has(sequence - 1) ? { stepsBack: true } : {}),
+        };
         if (amended !== undefined) yield* this.#amended(amended, conversation);
       }
     }

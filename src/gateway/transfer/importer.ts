@@ -126,9 +126,19 @@ interface Step {
 
 type Prepared = { readonly record: ImportRecord } | { readonly answer: ImportAnswer };
 
+const timeFields = ['sentMs', 'editedMs', 'createdMs', 'topicMs', 'pinnedMs'];
+/** Later times have no RFC 3339 form, and `Date` throws for some. */
+const endOfTimeMs = Date.UTC(10_000);
+
 function prepared(wire: WireRecord): Prepared {
   const record = parseImportRecord(JSON.stringify(wire));
-  return record === null ? { answer: malformed } : { record };
+  if (record === null) return { answer: malformed };
+  const field = timeFields.find((name) => Number(wire[name]) >= endOfTimeMs);
+  return field === undefined
+    ? { record }
+    : {
+        answer: { kind: 'refused', code, text: `${field} is ${wire[field]}, which is after the year 9999.` },
+      };
 }
 
 function isNatural(value: unknown): value is number {

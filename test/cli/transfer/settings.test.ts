@@ -106,3 +106,18 @@ t.test('import: refuses a message whose sequence another one has here, with its 
   t.match(problems, [/message #lobby 1: Another message has this sequence/, /amended #lobby 1/]);
   t.equal(world.machine.amended('lobby', 1), undefined);
 });
+
+t.test('import: refuses times that no date can show', async (t) => {
+  const source = populatedWorld();
+  act(source, 'jo', { kind: 'edit-message', message: messageOf(source, 'board', 2), text: 'edited' });
+  const lines = await exported(source);
+  for (const field of ['sentMs', 'editedMs', 'createdMs', 'topicMs', 'pinnedMs']) {
+    const world = new World();
+    const { problems } = await importInto(
+      world,
+      lines.map((line) => (field in line ? { ...line, [field]: 9e15 } : line)),
+    );
+    t.match(problems[0], `${field} is 9000000000000000, which is after the year 9999`);
+    t.notMatch(JSON.stringify(await exported(world)), '9000000000000000');
+  }
+});

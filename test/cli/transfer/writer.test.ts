@@ -1,14 +1,16 @@
 /** Imports into a cluster that is in use: existing names, newer exports, interruptions, and people who write meanwhile. */
 import fc from 'fast-check';
 import t from 'tap';
+import { systemClock } from '../../../src/base/system-clock.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
 import { isGroupName, isName } from '../../../src/chat/names/names.ts';
 import { DryTarget } from '../../../src/cli/transfer/target.ts';
 import { fitGroupName, fitUserName, NamePool } from '../../../src/cli/transfer/writer/names.ts';
+import { HistoryReader } from '../../../src/gateway/reads/history.ts';
 import { textOf, textTo, World } from '../../chat/support/world.ts';
-import { exported, importInto, targetOf } from '../../harness/transfer.ts';
+import { exported, importInto, storeOf, targetOf } from '../../harness/transfer.ts';
 import { type Files, importFiles, transcript, transcriptOf } from './support/imports.ts';
-import { json, samples, ts } from './support/samples.ts';
+import { json, ms, samples, ts } from './support/samples.ts';
 import { act, groupOf, idOf, messageOf } from './support/state.ts';
 
 function workspace(messages: readonly object[], channel: object = {}): Files {
@@ -245,6 +247,36 @@ t.test(
     });
     t.match(Object.keys(notes), [/follow newer ones/]);
     t.match(problems, [/#b.log: it does not begin like an IRC log/]);
+  },
+);
+
+t.test(
+  'history: `since` finds the first message that is late enough, whatever imports have appended',
+  async (t) => {
+    const [world, moved] = [new World(), new World()];
+    const runs = [
+      [30, 31, 32],
+      Array.from({ length: 16 }, (_, at) => 10 + at),
+      [5, 40],
+      [1, 2, 33, 34],
+      [41],
+    ];
+    for (const run of runs) await importFiles(world, workspace(run.map((second) => post(second))));
+    await importInto(moved, await exported(world));
+    await moved.reload();
+    const seconds = Array.from({ length: 43 }, (_, second) => second);
+    for (const each of [world, moved]) {
+      const reader = new HistoryReader({ view: each.machine, store: storeOf(each), clock: systemClock });
+      const pages = await Promise.all(
+        seconds.map((second) =>
+          reader.read(idOf(each, 'ida'), { op: 'history', with: '#general', since: ms(second), limit: 1 }),
+        ),
+      );
+      t.same(
+        pages.map(([first]) => first?.sequence ?? 0),
+        seconds.map((second) => runs.flat().findIndex((sent) => sent >= second) + 1),
+      );
+    }
   },
 );
 

@@ -14,6 +14,8 @@ import { isReaction } from '../messages/react.ts';
 
 import { imported } from './imported.ts';
 
+/** An import into a used conversation adds one, and so does each step back of a log's clock. Beyond it, the oldest is dropped. */
+const maxTimePeaks = 1_000;
 /** No account has this id: leases of an import count only against the cluster's quota. */
 const importer = 0;
 
@@ -64,6 +66,10 @@ export function appendImported(
   const marksRead = record.kind === 'message' && root === null;
   tables.conversations.append(conversation, message, encodeMessage(message), marksRead);
   if (root !== null) tables.threads.reply(root, message);
+  if (record.stepsBack === true) {
+    const timePeaks = [...tables.details.of(conversation.id).timePeaks, sequence - 1].slice(-maxTimePeaks);
+    tables.details.change(conversation.id, { timePeaks });
+  }
   if (record.body.kind === 'file') {
     const { manifest, bytes } = record.body.file;
     tables.files.refer({

@@ -79,7 +79,7 @@ function sinceFormat(record: ImportRecord): number {
     case 'kept':
       return 2;
     case 'message':
-      if (record.inThread === true || 'manner' in record.body) return 5;
+      if (record.inThread === true || record.stepsBack === true || 'manner' in record.body) return 5;
       return record.body.kind === 'file' || record.body.via !== undefined ? 2 : 1;
     case 'group':
       if (record.visibility !== undefined || record.origin !== undefined) return 5;

@@ -15,6 +15,16 @@ const questionsPerRequest = 100;
 const schema = `create table held(conversation text, key integer, author integer, sequence integer, digest integer, isPlain integer, json text,
   primary key(conversation, key, author, sequence)) without rowid`;
 
+/** The time of a conversation's last message, and the latest of all its messages. */
+export interface Times {
+  readonly lastMs: number;
+  readonly latestMs: number;
+}
+
+export function timesAfter({ latestMs }: Times, sentMs: number): Times {
+  return { lastMs: sentMs, latestMs: Math.max(latestMs, sentMs) };
+}
+
 /** A conversation of the cluster that messages go to. */
 export class Destination {
   readonly id: ConversationId;
@@ -23,8 +33,7 @@ export class Destination {
   exists = false;
   /** Every message up to this sequence is known to the import. */
   last = 0;
-  /** The latest time among them. */
-  latestMs = 0;
+  times: Times = { lastMs: 0, latestMs: 0 };
   /** Held messages that stand for none of the export so far. */
   unmatched = 0;
   trimmedAgeMs: number | null = null;
@@ -129,6 +138,6 @@ export class History {
       JSON.stringify(message),
     ]);
     destination.unmatched += 1;
-    destination.latestMs = Math.max(destination.latestMs, sentMs);
+    destination.times = timesAfter(destination.times, sentMs);
   }
 }

@@ -31,7 +31,7 @@ export function fitDisplayName(given: string): string | null {
 
 /** Cuts between characters. */
 export function shorten(text: string, chars: number): string {
-  return (text.length <= chars ? text : `${text.slice(0, chars - 1)}…`).replace(/\p{Cs}/gu, '');
+  return (text.length <= chars ? text : `${text.slice(0, chars - 1)}…`).replace(/[\0\p{Cs}]/gu, '');
 }
 
 /** Emoji are spelt out only in a name that has nothing else. */

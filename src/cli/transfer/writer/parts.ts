@@ -140,7 +140,7 @@ export class PartMaker {
   }
 }
 
-/** UTF-8 cannot hold half a character, and the digest must be that of the stored text. */
+/** Texts hold neither NUL nor half a character, and the digest must be that of the stored text. */
 function storable(text: string): string {
-  return text.replace(/\r\n?/g, '\n').replace(/\p{Cs}/gu, '\ufffd');
+  return text.replace(/\r\n?/g, '\n').replace(/[\0\p{Cs}]/gu, '\ufffd');
 }

@@ -9,7 +9,7 @@ import type { HeldMessage } from '../../../gateway/transfer/inventory.ts';
 import { batchChars, batchRecords, isStale, isTransient, stalled } from '../record-queue.ts';
 import { quote } from '../report.ts';
 import { ImportStopped, maxAttempts } from '../target.ts';
-import type { Destination, History } from './history.ts';
+import { type Destination, type History, timesAfter } from './history.ts';
 import { type Job, submit } from './job.ts';
 import type { Part, PartMaker } from './parts.ts';
 import { upload } from './upload.ts';
@@ -18,8 +18,6 @@ import { upload } from './upload.ts';
 const batchFiles = 20;
 /** A conflict is retried at once: waiting does not make a busy conversation quieter. */
 const maxConflicts = 200;
-
-const outOfOrder = 'messages that follow newer ones, so that history from a given time may skip some';
 
 interface Post {
   readonly part: Part;
@@ -56,6 +54,7 @@ export class Poster {
       const stop = answers.findIndex(({ kind }) => kind !== 'done');
       for (const { part, record } of stop < 0 ? posts : posts.slice(0, stop)) {
         part.destination.last = record.sequence;
+        part.destination.times = timesAfter(part.destination.times, part.sentMs);
         await this.#complete(part, [record.sequence, part.from, part.sentMs, part.digest]);
       }
       const [failed, answer] = [posts[stop], answers[stop]];
@@ -89,7 +88,7 @@ export class Poster {
   /** Settles the parts that the cluster holds, and gives the others the next sequences. */
   async #plan(parts: readonly Part[]): Promise<readonly Post[]> {
     const posts: Post[] = [];
-    const planned = new Map<Destination, number>();
+    const planned = new Map<Destination, Pick<Destination, 'last' | 'times'>>();
     const firstTicket = randomInt(1, 2 ** 48);
     for (const part of parts) {
       const held = this.#history.take(part);
@@ -101,8 +100,9 @@ export class Poster {
       const body = await this.#bodyOf(part);
       if (body === null) continue;
       const { destination, message, from, sentMs } = part;
-      const sequence = (planned.get(destination) ?? destination.last) + 1;
-      planned.set(destination, sequence);
+      const { last, times } = planned.get(destination) ?? destination;
+      const sequence = last + 1;
+      planned.set(destination, { last: sequence, times: timesAfter(times, sentMs) });
       const ticket = firstTicket + posts.length;
       const record: RecordOf<'post'> = {
         kind: 'post',
@@ -116,6 +116,7 @@ export class Poster {
         body,
         sentMs,
         ...(message.thread === undefined ? {} : { inThread: true }),
+        ...(sentMs < times.lastMs && times.lastMs === times.latestMs ? { stepsBack: true } : {}),
         ...(message.delivery === undefined ? {} : { delivery: message.delivery }),
       };
       this.#place(part, sequence);
@@ -163,8 +164,8 @@ export class Poster {
     const kind = body.kind === 'text' ? 'message' : 'file';
     if (part.wasSent) job.report.accept(kind);
     else job.report.findPresent(kind);
-    if (part.wasSent && sentMs < destination.latestMs) job.report.note(outOfOrder, message.where);
-    destination.latestMs = Math.max(destination.latestMs, sentMs);
+    if (part.wasSent && sentMs < destination.times.latestMs)
+      job.report.note('messages that follow newer ones', message.where);
     destination.markImported(sequence);
     if (state?.isDeleted) return;
     const position = { conversation: destination.id, sequence };
