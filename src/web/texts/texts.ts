@@ -26,6 +26,9 @@ export function errorText(
   code: ErrorCode,
   nodeText: string = errorTable[code].text,
 ): string {
+  // From a node of the previous version.
+  if (code === 'BAD_REQUEST' && /^Unknown (op|key)\b/.test(nodeText))
+    return errorText(texts, 'UPGRADE_PENDING');
   return texts.errors[code] ?? nodeText;
 }
 

@@ -51,6 +51,7 @@ t.test('texts: an error has a translated text, or that of the node or the error 
   t.match(errorText(catalogues.de, 'BAD_CREDENTIALS'), /falsch/);
   t.equal(errorText(catalogues.en, 'BAD_CREDENTIALS', 'as the node says'), 'as the node says');
   t.equal(errorText(catalogues.de, 'INTERNAL'), errorTable.INTERNAL.text);
+  t.equal(errorText(catalogues.en, 'BAD_REQUEST', 'Unknown key "thread".'), errorTable.UPGRADE_PENDING.text);
 });
 
 t.test('formats: times, days, sizes and durations', async (t) => {
