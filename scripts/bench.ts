@@ -200,9 +200,9 @@ async function scrollOnly(): Promise<number> {
     console.log(JSON.stringify(figures));
     return 0;
   }
-  const { messages, usableMs, seconds, passed, longTasks, longestTaskMs } = figures;
+  const { messages, usableMs, openMs, seconds, passed, longTasks, longestTaskMs } = figures;
   console.log(
-    `usable after ${Math.round(usableMs)} ms; of ${messages} messages ${passed} went by in ${seconds} s`,
+    `usable after ${Math.round(usableMs)} ms, opened in ${Math.round(openMs)} ms; of ${messages} messages ${passed} went by in ${seconds} s`,
   );
   console.log(`tasks of more than 50 ms: ${longTasks}, the longest ${Math.round(longestTaskMs)} ms`);
   return 0;
