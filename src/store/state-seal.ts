@@ -10,6 +10,7 @@ const SEAL = 'SEAL';
 /** Files that `level` recreates. */
 const IGNORED = /^(LOCK|LOG|LOG\.old|SEAL|SEAL\.tmp)$/;
 const TABLE = /\.ldb$/;
+const MANIFEST = /^MANIFEST-(\d+)$/;
 const LINE = /^(\S+) (\d+) ([0-9a-f]{8})$/;
 
 interface FileSum {
@@ -53,13 +54,24 @@ export async function verifySeal(disk: Disk, directory: string): Promise<TableSu
 /** Call it after `level` is closed. */
 export async function writeSeal(disk: Disk, directory: string, known: TableSums): Promise<void> {
   const lines: string[] = [];
-  for (const name of await disk.list(directory)) {
+  const names = await disk.list(directory);
+  const firstNew = firstNewNumber(names);
+  for (const name of names) {
     if (IGNORED.test(name)) continue;
-    const sum = known.get(name) ?? (await checksumFile(disk, `${directory}/${name}`));
+    const unchanged = Number.parseInt(name, 10) < firstNew ? known.get(name) : undefined;
+    const sum = unchanged ?? (await checksumFile(disk, `${directory}/${name}`));
     if (sum !== null) lines.push(`${name} ${sum.bytes} ${hex(sum.checksum)}\n`);
   }
   const text = lines.join('');
   await disk.replace(`${directory}/${SEAL}`, Buffer.from(`${text}${hex(checksumOf(text))}\n`, 'latin1'));
+}
+
+/**
+ * `level` numbers its files consecutively, and begins with a manifest when it is opened. A table with a higher number is new even if the
+ * last seal had its name: closing interrupts a compaction, whose unfinished tables are removed and whose numbers are used again.
+ */
+function firstNewNumber(names: readonly string[]): number {
+  return Math.min(...names.flatMap((name) => MANIFEST.exec(name)?.[1] ?? []).map(Number));
 }
 
 function parse(path: string, content: Uint8Array): ReadonlyMap<string, FileSum> {

@@ -1,0 +1,37 @@
+import t, { type Test } from 'tap';
+import { openDatabase, openLevelOnDisk } from '../../src/store/database.ts';
+import { verifySeal, writeSeal } from '../../src/store/state-seal.ts';
+import { nodeDisk } from '../../src/wal/node-disk.ts';
+
+function createState(t: Test) {
+  const root = t.testdir();
+  const disk = nodeDisk(root);
+  /** Opens the state, writes to it, and seals it. Each opening turns the last write into a table. */
+  const run = async (beforeSeal?: () => Promise<void>): Promise<void> => {
+    const tables = await verifySeal(disk, 'state');
+    const database = await openDatabase(openLevelOnDisk, `${root}/state`, true);
+    await database.put('key', Buffer.from('value'));
+    await database.close();
+    await beforeSeal?.();
+    await writeSeal(disk, 'state', tables);
+  };
+  return { disk, run };
+}
+
+const firstTable = 'state/000005.ldb';
+
+t.test('seal: a table that takes the name of an unfinished one is no damage', async (t) => {
+  const { disk, run } = createState(t);
+  await run(() => disk.replace(firstTable, Buffer.from('left by an interrupted compaction')));
+  await run();
+  t.ok(await disk.read(firstTable), 'the name was used again');
+  await t.resolves(verifySeal(disk, 'state'));
+});
+
+t.test('seal: an older table that changes while the state is open is damage', async (t) => {
+  const { disk, run } = createState(t);
+  await run();
+  await run();
+  await run(() => disk.replace(firstTable, Buffer.from('damaged')));
+  await t.rejects(verifySeal(disk, 'state'), /000005\.ldb changed/);
+});
