@@ -85,18 +85,27 @@ function codeOf(error: unknown): string | null {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : null;
 }
 
-/** Iterates over a range in pages, which reduces the number of calls into `level`. */
+/** Iterates over a range. */
 export async function* scan(
   database: Database,
   options: Scan,
   pageEntries = 256,
 ): AsyncGenerator<readonly [key: string, value: Buffer], void, undefined> {
+  for await (const page of scanPages(database, options, pageEntries)) yield* page;
+}
+
+/** The same in pages, which saves a promise for each entry. */
+export async function* scanPages(
+  database: Database,
+  options: Scan,
+  pageEntries = 1_000,
+): AsyncGenerator<readonly (readonly [key: string, value: Buffer])[], void, undefined> {
   const iterator = database.iterator<string, Buffer>(options);
   try {
     for (;;) {
       const page = await iterator.nextv(pageEntries);
       if (page.length === 0) return;
-      yield* page;
+      yield page;
     }
   } finally {
     await iterator.close();

@@ -13,7 +13,7 @@ import {
   openDatabase,
   openLevelOnDisk,
   readError,
-  scan,
+  scanPages,
   writeBatch,
 } from './database.ts';
 import { exportFrom } from './export.ts';
@@ -30,7 +30,7 @@ import {
   stateDirectory,
   writePointer,
 } from './pointer.ts';
-import { checkRows, RowIndex } from './row-index.ts';
+import { checkRows, RunningDigest } from './row-index.ts';
 import { Scrub } from './scrub.ts';
 import { readThrough } from './staged-reader.ts';
 import { verifySeal, writeSeal } from './state-seal.ts';
@@ -164,15 +164,17 @@ class LevelState implements StateStore {
     const { database } = this.#generation;
     const release = this.#generation.hold();
     const snapshot = database.snapshot();
-    const found = new RowIndex();
+    const found = new RunningDigest();
     try {
-      for await (const [key, value] of scan(database, { ...ROW_RANGE, snapshot }, 1_000)) {
-        const content = unwrapValue(key, value);
-        found.put(withoutPrefix(key), valueChecksum(value));
-        yield [withoutPrefix(key), toUint8Array(content)];
+      for await (const page of scanPages(database, { ...ROW_RANGE, snapshot })) {
+        for (const [key, value] of page) {
+          const content = unwrapValue(key, value);
+          found.add(valueChecksum(value));
+          yield [withoutPrefix(key), toUint8Array(content)];
+        }
       }
       const head = await readHead(database, snapshot);
-      checkRows(found.digest, head?.rows ?? noRows);
+      checkRows(found.value, head?.rows ?? noRows);
     } catch (error) {
       throw this.#reportReadError(error);
     } finally {

@@ -1,5 +1,5 @@
 import { StateDamage } from './damage.ts';
-import { type Database, scan } from './database.ts';
+import { type Database, scan, scanPages } from './database.ts';
 import { decodeDigest, decodeLink, type Head, type Link, readHead } from './head.ts';
 import { LINK_RANGE, ROW_RANGE, STREAM_HEAD_RANGE, STREAMS_KEY, withoutPrefix } from './keys.ts';
 import { RowIndex, sameDigest } from './row-index.ts';
@@ -21,9 +21,11 @@ export async function verifyState(database: Database): Promise<VerifiedState> {
   const head = await readHead(database);
   await verifyLinks(database, head);
   const rows = new RowIndex();
-  for await (const [key, row] of scan(database, ROW_RANGE, 1_000)) {
-    unwrapValue(key, row);
-    rows.put(withoutPrefix(key), valueChecksum(row));
+  for await (const page of scanPages(database, ROW_RANGE)) {
+    for (const [key, row] of page) {
+      unwrapValue(key, row);
+      rows.put(withoutPrefix(key), valueChecksum(row));
+    }
   }
   if (head !== null && !sameDigest(rows.digest, head.rows)) {
     throw hole(`found ${rows.digest.count} rows instead of ${head.rows.count}`);
