@@ -9,6 +9,7 @@ import { assert } from '../base/assert.ts';
 import { type ErrorCode, errorTable } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { Random } from '../base/prng.ts';
+import { TurnoverMap } from '../base/turnover-map.ts';
 import type { NativeReply } from '../protocol/native.ts';
 import type { ChangeRequest, ClientRequest } from '../protocol/operations.ts';
 import { isRead } from '../protocol/request-kinds.ts';
@@ -51,7 +52,7 @@ export class RequestQueue {
   #unsentRequests: Pending[] = [];
   #unsentHead = 0;
   /** Changes sent at least once, by number, ascending. */
-  readonly #changes = new Map<number, Pending>();
+  readonly #changes = new TurnoverMap<number, Pending>();
   readonly #reads = new Map<number, Pending>();
   /** Members of `#changes` and `#reads` that must be sent again. Usually empty. */
   readonly #retries = new Set<Pending>();

@@ -1,5 +1,6 @@
 /** A client's session: its account, and the answers to its recent requests. */
 import { assert } from '../../base/assert.ts';
+import { TurnoverMap } from '../../base/turnover-map.ts';
 import type { Row } from '../rows/changes.ts';
 import { encodeSession, type RecordedAnswer, rowPrefix, type SessionData } from '../rows/row-codec.ts';
 import type { TokenId } from '../vocabulary/token-types.ts';
@@ -25,7 +26,7 @@ export class Session implements SessionView, SessionData, Row {
   #floor: number;
   #highest: number;
   /** Answers to requests from `floor` on, at most `inFlightPerSession`. */
-  readonly #answers: Map<number, RecordedAnswer>;
+  readonly #answers: TurnoverMap<number, RecordedAnswer>;
 
   constructor(data: SessionData) {
     this.id = data.id;
@@ -41,7 +42,7 @@ export class Session implements SessionView, SessionData, Row {
     this.#boundMs = data.boundMs;
     this.#floor = data.floor;
     this.#highest = data.highest;
-    this.#answers = new Map(data.answers);
+    this.#answers = new TurnoverMap(data.answers);
   }
 
   /** An ended session answers retries and accepts nothing new. */
@@ -88,11 +89,11 @@ export class Session implements SessionView, SessionData, Row {
   }
 
   get answers(): ReadonlyMap<number, RecordedAnswer> {
-    return this.#answers;
+    return this.#answers.view;
   }
 
   answered(sequence: number): boolean {
-    return this.#answers.has(sequence);
+    return this.answers.has(sequence);
   }
 
   encode(): Uint8Array {
@@ -122,7 +123,7 @@ export class Session implements SessionView, SessionData, Row {
   }
 
   record(sequence: number, answer: RecordedAnswer): void {
-    assert(sequence >= this.#floor && !this.#answers.has(sequence), 'an answer is recorded once');
+    assert(sequence >= this.#floor && !this.answers.has(sequence), 'an answer is recorded once');
     this.#answers.set(sequence, answer);
     if (sequence > this.#highest) this.#highest = sequence;
   }
@@ -133,7 +134,7 @@ export class Session implements SessionView, SessionData, Row {
     if (lowest - this.#floor < this.#answers.size) {
       for (let sequence = this.#floor; sequence < lowest; sequence++) this.#answers.delete(sequence);
     } else {
-      for (const sequence of this.#answers.keys()) if (sequence < lowest) this.#answers.delete(sequence);
+      for (const sequence of this.answers.keys()) if (sequence < lowest) this.#answers.delete(sequence);
     }
     this.#floor = lowest;
   }

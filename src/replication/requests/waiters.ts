@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.ts';
+import { TurnoverMap } from '../../base/turnover-map.ts';
 import type { Outcome } from '../ports/engine.ts';
 
 const NO_COMMAND = new Uint8Array(0);
@@ -26,7 +27,7 @@ export interface Waiter<Result> {
 
 /** The waiting proposals of this node, oldest first, with constant-time access by counter and constant-time removal. */
 export class Waiters<Result> {
-  readonly #byCounter = new Map<number, Waiter<Result>>();
+  readonly #byCounter = new TurnoverMap<number, Waiter<Result>>();
   #first: Waiter<Result> | null = null;
   #last: Waiter<Result> | null = null;
   #count = 0;
