@@ -17,7 +17,7 @@ import { groupMembers, type Person, populate } from './population.ts';
 /** Whole groups, so that a sender and its readers share a clock. Each client has two sockets. */
 const peoplePerProcess = 100 * groupMembers;
 const settleMs = 4_000;
-const connectMs = 300_000;
+const connectMs = 120_000;
 const recoveryMs = 60_000;
 
 export interface CrowdPlan {
@@ -44,10 +44,13 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     await delay(settleMs);
     const chat = await measureChat(crowd, pid, plan.seconds);
     const leader = await cluster.leader();
+    const reports = await crowd.ask({ kind: 'report' });
+    const peopleOnLeader = reports.reduce((sum, { byNode }) => sum + (byNode[leader.id] ?? 0), 0);
     const electionsBeforeKill = leader.term - term;
     const failover = await measureFailover(cluster, crowd, leader);
     return {
       people: count,
+      peopleOnLeader,
       writers: count / groupMembers,
       idleKibPerClient,
       idleNodeCpuPercent,
@@ -136,8 +139,11 @@ async function askChild(child: ChildProcess, order: CrowdOrder): Promise<CrowdRe
     const [report] = await once(child, 'message', { signal: AbortSignal.timeout(connectMs) });
     return report as CrowdReport;
   } catch (cause) {
-    throw new Error(`the clients did not ${order.kind}; ulimit -n must exceed ${2 * peoplePerProcess}`, {
-      cause,
-    });
+    throw new Error(
+      `the clients did not ${order.kind} in time: is the machine busy, or ulimit -n below ${3 * peoplePerProcess}?`,
+      {
+        cause,
+      },
+    );
   }
 }

@@ -1,0 +1,31 @@
+import t from 'tap';
+import { comparisonTable, medianRows } from '../../scripts/support/bench/comparison.ts';
+import { comparisonPicture } from '../../scripts/support/bench/comparison-picture.ts';
+import { populate } from '../../scripts/support/bench/population.ts';
+import type { BenchRow } from '../../scripts/support/bench/run.ts';
+import { connect } from '../../src/client/index.ts';
+import { RealCluster } from '../harness/real-cluster.ts';
+
+function system(name: string, rates: readonly number[], serverCpuSecondsPer10k: number | null) {
+  const common = { inFlight: 64, p50Ms: 1, p99Ms: 2, largestMs: 3, loadCpuPercent: 4, serverCpuPercent: [] };
+  const rows = rates.map((perSecond): BenchRow => ({ ...common, perSecond, serverCpuSecondsPer10k }));
+  return { name, durability: 'synced', rows: medianRows(rows) };
+}
+
+t.test('bench: table and picture compare the median rounds', async (t) => {
+  const systems = [system('ours', [900, 100, 200], 1), system('other', [800, 700, 1_000], null)];
+  t.match(comparisonTable(systems), /other +800 +700-1000 .* 0\.25 +\?$/);
+  t.match(comparisonPicture(systems, 'a < b'), /a &lt; b.*width="100" .*width="400" /s);
+});
+
+t.test('bench: a populated cluster has its people and messages, and takes more', async (t) => {
+  const cluster = await RealCluster.start({ label: 'populated' });
+  t.teardown(() => cluster.dispose());
+  const people = await populate(cluster, { accounts: 50, sessions: 1, messages: 5_000, messageBytes: 20 });
+  t.equal(people.length, 1);
+  for (const { session, group } of people) {
+    const client = connect({ nodes: cluster.httpAddresses, session });
+    t.match(await client.send(`#${group}`, 'one more'), { kind: 'receipt', value: { sequence: 5_001 } });
+    await client.close();
+  }
+});
