@@ -93,7 +93,8 @@ export const limits = {
   guests: 10_000,
   /** Unsent pushes of one connection. */
   outboxBytes: 96 * KIB,
-  connectionsPerNode: 10_000,
+  /** Each library client has a standby connection too. */
+  connectionsPerNode: 20_000,
   /** Connections of the HTTP port, without WebSockets. */
   httpConnections: 4_096,
   /** Timeout of an operation, after which its outcome is unknown. */
