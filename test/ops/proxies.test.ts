@@ -52,7 +52,10 @@ function exampleOf(language: string): string {
     const { chatPort, httpPort } = cluster.node(Number(id));
     return `127.0.0.1:${port === '7301' ? httpPort : chatPort}`;
   };
+  // Each node has an HTTP port of its own here, also for HAProxy's health checks.
+  const withCheck = (line: string, id: string): string => `${line} port ${cluster.node(Number(id)).httpPort}`;
   return example
+    .replaceAll(/server chat(\d) .*/g, withCheck)
     .replaceAll(/chat(\d)\.example\.org:(\d+)/g, (_, id: string, port: string) => portOf(id, port))
     .replaceAll('chat1.example.org', 'localhost')
     .replaceAll(/\S+conclave-ca\.pem/g, join(keys, 'ca.pem'))
