@@ -1,4 +1,5 @@
 /** A process with many clients of the library. Answers each order of `crowd.ts` with a report. */
+import '../../../src/cli/program/require-node.ts';
 import { type Client, connect, type ServerAddress } from '../../../src/client/index.ts';
 import { trustKeys } from '../../../src/tls/trust.ts';
 import type { Person } from './population.ts';
