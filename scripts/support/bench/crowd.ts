@@ -17,7 +17,7 @@ import { groupMembers, type Person, populate } from './population.ts';
 /** Whole groups, so that a sender and its readers share a clock. Each client has two sockets. */
 const peoplePerProcess = 100 * groupMembers;
 const settleMs = 4_000;
-const connectMs = 120_000;
+const connectMs = 240_000;
 const recoveryMs = 60_000;
 
 export interface CrowdPlan {

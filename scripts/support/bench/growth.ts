@@ -11,7 +11,8 @@ import { populate } from './population.ts';
 import type { BenchPlan } from './run.ts';
 import type { LoadSettings } from './target.ts';
 
-const messagesPerAccount = 100;
+const messagesPerAccount = 10;
+const maxAccounts = 100_000;
 const accountsPerSession = 10;
 const rounds = 3;
 
@@ -21,7 +22,7 @@ export async function measureGrowth(
   load: LoadSettings,
   plan: BenchPlan,
 ) {
-  const accounts = Math.ceil(messages / messagesPerAccount);
+  const accounts = Math.min(maxAccounts, Math.ceil(messages / messagesPerAccount));
   const sessions = Math.ceil(accounts / accountsPerSession);
   await populate(grown, { accounts, sessions, messages, messageBytes: load.valueBytes });
   const id = 1;
