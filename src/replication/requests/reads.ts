@@ -8,6 +8,8 @@ import type { Replica } from '../replica/replica.ts';
 /** A request without an answer is repeated: a message was lost, or the leader changed. */
 const RETRY_MS = 200;
 const MAX_WAITING = 65_536;
+/** Barriers that pass at once. Their callers continue before any I/O, so thousands of them would hold up heartbeats. */
+const SLICE_BARRIERS = 64;
 
 interface Waiter {
   readonly deadlineMs: number;
@@ -75,8 +77,9 @@ export class Reads {
     });
   }
 
-  /** Sends a request if barriers wait and no request is pending. */
+  /** Lets the next slice pass. Sends a request if barriers wait and no request is pending. */
   flush(): void {
+    this.applied();
     if (this.#request !== null || this.#waiting.length === 0 || !this.#hasLeader) return;
     this.#request = { context: this.#nextContext(), waiters: this.#waiting, sentMs: 0 };
     this.#waiting = [];
@@ -117,13 +120,20 @@ export class Reads {
 
   /** The applied index advanced. */
   applied(): void {
-    const appliedIndex = this.#options.replica()?.appliedIndex ?? 0;
-    for (let head = this.#confirmed[0]; head !== undefined; head = this.#confirmed[0]) {
-      if (head.index > appliedIndex) return;
-      this.#confirmed.shift();
-      this.#count -= head.waiters.length;
-      for (const waiter of head.waiters) waiter.resolve();
+    let budget = SLICE_BARRIERS;
+    for (let head = this.#confirmed[0]; head !== undefined && budget > 0; head = this.#confirmed[0]) {
+      if (!this.#isApplied(head.index)) return;
+      const passed = head.waiters.splice(0, budget);
+      if (head.waiters.length === 0) this.#confirmed.shift();
+      budget -= passed.length;
+      this.#count -= passed.length;
+      for (const waiter of passed) waiter.resolve();
     }
+    if (budget === 0) this.#options.wake();
+  }
+
+  #isApplied(index: number): boolean {
+    return index <= (this.#options.replica()?.appliedIndex ?? 0);
   }
 
   tick(nowMs: number): void {
@@ -133,7 +143,10 @@ export class Reads {
     if (request !== null) this.#request = { ...request, waiters: this.#expire(request.waiters, nowMs) };
     if (this.#request?.waiters.length === 0) this.#request = null;
     this.#confirmed = this.#confirmed
-      .map(({ index, waiters }) => ({ index, waiters: this.#expire(waiters, nowMs) }))
+      .map(({ index, waiters }) => ({
+        index,
+        waiters: this.#isApplied(index) ? waiters : this.#expire(waiters, nowMs),
+      }))
       .filter(({ waiters }) => waiters.length > 0);
   }
 
