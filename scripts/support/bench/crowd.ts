@@ -13,6 +13,7 @@ import { until } from '../../../test/harness/until.ts';
 import type { CrowdOrder, CrowdReport } from './crowd-child.ts';
 import { cpuOf, memoryOf } from './footprint.ts';
 import { groupMembers, type Person, populate } from './population.ts';
+import { formatFacts } from './table.ts';
 
 /** Whole groups, so that a sender and its readers share a clock. Each client has two sockets. */
 const peoplePerProcess = 100 * groupMembers;
@@ -44,11 +45,9 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     await delay(settleMs);
     const chat = await measureChat(crowd, pid, plan.seconds);
     const leader = await cluster.leader();
-    const reports = await crowd.ask({ kind: 'report' });
-    const peopleOnLeader = reports.reduce((sum, { byNode }) => sum + (byNode[leader.id] ?? 0), 0);
+    const peopleOnLeader = await crowd.countOn(leader.id);
     const electionsBeforeKill = leader.term - term;
-    const failover = await measureFailover(cluster, crowd, leader);
-    return {
+    const figures = {
       people: count,
       peopleOnLeader,
       writers: count / groupMembers,
@@ -56,8 +55,12 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       idleNodeCpuPercent,
       ...chat,
       electionsBeforeKill,
-      ...failover,
     };
+    const failover = await measureFailover(cluster, crowd, leader).catch(async (cause: Error) => {
+      const peopleWithoutNode = await crowd.countOn(0);
+      throw new Error(`${formatFacts({ ...figures, peopleWithoutNode })}\n${cause.message}`, { cause });
+    });
+    return { ...figures, ...failover };
   } finally {
     crowd.close();
   }
@@ -122,6 +125,10 @@ class Crowd {
 
   ask(order: CrowdOrder): Promise<CrowdReport[]> {
     return Promise.all(this.#children.map((child) => askChild(child, order)));
+  }
+
+  async countOn(node: number): Promise<number> {
+    return (await this.ask({ kind: 'report' })).reduce((sum, { byNode }) => sum + (byNode[node] ?? 0), 0);
   }
 
   async until(what: string, holds: (report: CrowdReport) => boolean): Promise<void> {
