@@ -11,7 +11,6 @@ import { Media } from '../platform/media.ts';
 import type { App } from '../session/app.ts';
 import { catalogues, selectLanguage } from '../texts/texts.ts';
 import { LoginPage } from './account/login-page.tsx';
-import { AttachmentScope } from './composer/attachments.tsx';
 import { AppContext, useSelectFrom } from './context.ts';
 import { Shell } from './shell.tsx';
 
@@ -58,11 +57,7 @@ export function Root({ app, link }: { readonly app: App; readonly link: LoginLin
         </main>
       )}
       {phase === 'login' && <LoginPage link={unusedLink} />}
-      {phase === 'chat' && (
-        <AttachmentScope>
-          <Shell />
-        </AttachmentScope>
-      )}
+      {phase === 'chat' && <Shell />}
     </AppContext.Provider>
   );
 }
