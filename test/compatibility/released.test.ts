@@ -85,11 +85,11 @@ for (const [format, commit] of Object.entries(releases)) {
     await writing;
     const expected = sent.slice(-100);
     t.same(await textsOf(ann, 'ann'), expected, `${sent.length} messages, each once and in order`);
-    const pending = { code: 'UPGRADE_PENDING' };
-    t.match(await ann.send('ann', 'reply', { thread: 1 }), pending);
+    const ofFormat5 = Number(format) < 5 ? { code: 'UPGRADE_PENDING' } : { kind: 'receipt' };
+    t.match(await ann.send('ann', 'reply', { thread: 1 }), ofFormat5);
     t.match(await ann.send('ann', 'plain'), { kind: 'receipt' }, 'a refused request holds up no other');
     const eli = connect({ nodes: cluster.httpAddresses });
-    t.match(await eli.register('eli.k', 'pw'), pending);
+    t.match(await eli.register('eli.k', 'pw'), ofFormat5);
     t.match(await eli.register('eli', 'pw'), { kind: 'receipt' });
     await eli.close();
     await ann.close();
