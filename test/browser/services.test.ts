@@ -126,6 +126,11 @@ await inBrowser(
         { name: 'wrong.bin', mimeType: 'application/octet-stream', buffer: randomBytes(1_000) },
         { name: 'page.pdf', mimeType: 'application/pdf', buffer: await page.pdf() },
       ]);
+      // Attached files wait while another page is shown.
+      await page.getByRole('link', { name: /^Threads/ }).click();
+      await page.locator('#composer').waitFor({ state: 'detached' });
+      await page.goBack();
+      await page.getByRole('list', { name: 'Attached files' }).waitFor();
       await ann.press('Send');
       await ann.press('Cancel sending wrong.bin');
       release();

@@ -11,6 +11,7 @@ import { Media } from '../platform/media.ts';
 import type { App } from '../session/app.ts';
 import { catalogues, selectLanguage } from '../texts/texts.ts';
 import { LoginPage } from './account/login-page.tsx';
+import { AttachmentScope } from './composer/attachments.tsx';
 import { AppContext, useSelectFrom } from './context.ts';
 import { Shell } from './shell.tsx';
 
@@ -57,7 +58,11 @@ export function Root({ app, link }: { readonly app: App; readonly link: LoginLin
         </main>
       )}
       {phase === 'login' && <LoginPage link={unusedLink} />}
-      {phase === 'chat' && <Shell />}
+      {phase === 'chat' && (
+        <AttachmentScope>
+          <Shell />
+        </AttachmentScope>
+      )}
     </AppContext.Provider>
   );
 }

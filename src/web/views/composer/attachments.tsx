@@ -1,7 +1,7 @@
 /** Files that go with the next message. */
 
-import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { type ComponentChildren, createContext, type JSX } from 'preact';
+import { useContext, useEffect, useState } from 'preact/hooks';
 import type { Conversation } from '../../model/conversations.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
 import { isPreviewable, toFileSource } from '../../platform/file-blobs.ts';
@@ -19,12 +19,25 @@ export interface Attachment {
   send(): void;
 }
 
+type Attached = Readonly<Record<string, readonly File[]>>;
+
+const AttachedContext = createContext<readonly [Attached, (change: (before: Attached) => Attached) => void]>([
+  {},
+  () => undefined,
+]);
+
+/** Keeps attached files while their conversation or thread is not shown. */
+export function AttachmentScope({ children }: { readonly children: ComponentChildren }): JSX.Element {
+  const [all, setAll] = useState<Attached>({});
+  return <AttachedContext.Provider value={[all, setAll]}>{children}</AttachedContext.Provider>;
+}
+
 /** Files that wait for the next message, by conversation. */
 export function useAttachment(conversation: Conversation, thread: ThreadRoot): Attachment {
   const key = draftKeyOf(conversation, thread);
   const app = useApp();
   const texts = useTexts();
-  const [all, setAll] = useState<Readonly<Record<string, readonly File[]>>>({});
+  const [all, setAll] = useContext(AttachedContext);
   const files = all[key] ?? [];
   const set = (next: readonly File[]): void => setAll((before) => ({ ...before, [key]: next }));
   return {
