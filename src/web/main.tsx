@@ -10,6 +10,7 @@ import { browserLogin } from './platform/browser-login.ts';
 import { notify } from './platform/notifications.ts';
 import { browserDigest, browserSecrets, createDialer, createHttpCaller } from './platform/ports.ts';
 import { registerServiceWorker } from './platform/service-worker-registration.ts';
+import { restoreFragment } from './platform/sign-in-return.ts';
 import { openKeyValueStore } from './platform/storage.ts';
 import { App } from './session/app.ts';
 import { Root } from './views/root.tsx';
@@ -49,6 +50,7 @@ function claimSession(session: string): Promise<boolean> {
 const link = loginLinkIn(location.hash);
 // Keep codes out of the browser's history.
 if (link !== null) history.replaceState(null, '', location.pathname);
+restoreFragment();
 // The user opened such a link in this tab: browsers do not load the page again for it.
 window.addEventListener('hashchange', () => {
   if (loginLinkIn(location.hash) !== null) location.reload();
