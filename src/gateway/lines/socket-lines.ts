@@ -8,6 +8,9 @@ interface Batch {
   readonly taken: Taken[];
 }
 
+/** A chunk may hold tens of thousands of lines. It is split in slices, and only until the reader pauses. */
+const sliceBytes = 1_024;
+
 /** Lines over TCP. What one turn of the event loop writes leaves in one write. */
 export class SocketLines implements LineTransport {
   readonly address: string | null;
@@ -41,7 +44,14 @@ export class SocketLines implements LineTransport {
 
   read(reader: LineReader): void {
     this.#socket.once('close', () => reader.closed());
-    this.#socket.on('data', (chunk) => reader.receive(this.#splitter.push(chunk)));
+    this.#socket.on('data', (chunk) => {
+      let from = 0;
+      do {
+        reader.receive(this.#splitter.push(chunk.subarray(from, from + sliceBytes)));
+        from += sliceBytes;
+      } while (from < chunk.length && !this.#socket.isPaused());
+      if (from < chunk.length) this.#socket.unshift(chunk.subarray(from));
+    });
     this.#socket.on('end', () => reader.ended());
   }
 
