@@ -3,10 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { type Client, connect } from '../../src/client/index.ts';
 import { runAdmin } from '../cluster/support/admin.ts';
 import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
+import { IrcClient } from '../gateway/irc/support/irc-client.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 import { released, releasedConfig, releases } from './released.ts';
 
@@ -15,6 +16,29 @@ t.setTimeout(fileTimeoutMs);
 async function textsOf(client: Client, address: string): Promise<readonly string[]> {
   const found = await client.history(address, { limit: 100 });
   return found.kind === 'receipt' ? found.value.messages.map(({ text }) => text) : [found.kind];
+}
+
+/** Below format 5, IRC works without notices, actions, reasons and topics. */
+async function checkIrcFallback(t: Test, port: number): Promise<void> {
+  const eli = await IrcClient.open(port);
+  await eli.logIn('eli', 'echo-message standard-replies');
+  await eli.ask('JOIN #team');
+  const lines = await eli.ask(
+    'NOTICE #team :note',
+    'PRIVMSG #team :\x01ACTION waves\x01',
+    'TOPIC #team :new',
+    'PART #team :bye',
+  );
+  eli.lines.close();
+  t.match(
+    lines.filter((line) => !line.startsWith('PING')),
+    [
+      /^:eli PRIVMSG #team :note$/,
+      /^:eli PRIVMSG #team :\* eli waves$/,
+      /^FAIL TOPIC UPGRADE_PENDING /,
+      /^:eli PART #team$/,
+    ],
+  );
 }
 
 for (const [format, commit] of Object.entries(releases)) {
@@ -55,7 +79,10 @@ for (const [format, commit] of Object.entries(releases)) {
 
   const update = `format ${format}: its nodes are updated one after the other while somebody writes`;
   t.test(update, { skip: lacksHistory }, async (t) => {
-    const cluster = await RealCluster.prepare({ label: 'update', config: releasedConfig });
+    const cluster = await RealCluster.prepare({
+      label: 'update',
+      config: { ...releasedConfig, cluster: 'conclave' },
+    });
     t.teardown(() => cluster.dispose({ keep: !t.passing() }));
     const ids = cluster.nodes.map(({ id }) => id);
     for (const id of ids) {
@@ -91,6 +118,7 @@ for (const [format, commit] of Object.entries(releases)) {
     const eli = connect({ nodes: cluster.httpAddresses });
     t.match(await eli.register('eli.k', 'pw'), ofFormat5);
     t.match(await eli.register('eli', 'pw'), { kind: 'receipt' });
+    if (format === '4') await checkIrcFallback(t, cluster.node(1).chatPort);
     await eli.close();
     await ann.close();
   });
