@@ -69,6 +69,7 @@ export class LinePorts {
       proxies,
     };
     this.irc = new IrcServer({
+      node: self.id,
       ...dependencies,
       engine,
       bus,

@@ -20,8 +20,6 @@ export interface Handshake {
   sasl?: string | undefined;
   /** A REGISTER that waits for the code of an invitation. */
   registration?: { readonly user: string; readonly password: string; readonly email?: string };
-  /** irssi marks the end of CAP LS with an empty JOIN. */
-  isIrssi?: boolean;
 }
 
 /** One IRC connection, from its first line on. */

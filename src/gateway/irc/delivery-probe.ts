@@ -1,6 +1,6 @@
 /**
  * Learns what a client has received, and moves its device's cursor: the answer to `PING :<log index>` proves that all earlier lines
- * arrived. A failover repeats what is unconfirmed, so PINGs follow messages as closely as the client and the log can bear.
+ * arrived. Between two answers, a lease tells the other nodes what was sent.
  */
 import type { Timer } from '../../base/clock.ts';
 import type { Device } from './device-cursors.ts';
@@ -9,42 +9,43 @@ import type { Output } from './output.ts';
 
 /** Until the client has answered once. */
 export const firstPingMs = 1_000;
-/** The pause after an answer grows with the node's connections, which bounds the cursors that it writes each second. */
-const pauseMs = { least: 50, perConnection: 2, most: 1_000 };
-/** irssi's flood protection sends a typed line only 2.2 to 2.7 s after the previous line, also if that was a PONG. */
-export const throttledPauseMs = 3_000;
-/** A late answer may have waited in a send queue, such as ZNC's, where PONGs displace what the user types. */
-const lateAnswerMs = 900;
-export const queuedPauseMs = 10_000;
-/** Two late answers within this time prove the queue, and the long pause then stays for as long. */
-const queueMemoryMs = 300_000;
+/** After an answer. The flood protection of irssi and ZNC allows a line about every two seconds, and counts PONGs. */
+export const pingPauseMs = 5_000;
+/** How long a PONG may wait behind such a flood protection. */
+export const answerMs = 2_500;
+/** A client counts as reading from a PING that it answered until the next answer is overdue. */
+export const leaseMs = answerMs + pingPauseMs + answerMs;
 
 export class DeliveryProbe {
-  /** The client delays its commands after each PONG. */
-  isThrottled = false;
   readonly #network: Network;
   readonly #output: Output;
   readonly #device: Device;
+  /** Log indexes: handed to the transport, taken by the operating system, answered by the client. */
   #written = 0;
+  #sent = 0;
   #confirmed = 0;
-  #lastLateMs = Number.NEGATIVE_INFINITY;
-  #queuedUntilMs = 0;
+  #leaseEndMs = Number.NEGATIVE_INFINITY;
   #ping: { readonly index: number; readonly sentMs: number } | null = null;
   /** Null before the first answer. */
   #nextPingMs: number | null = null;
   #timer: Timer | null = null;
   #onConfirmed: (() => void) | null = null;
+  #isClosed = false;
 
   constructor(network: Network, output: Output, device: Device) {
     this.#network = network;
     this.#output = output;
     this.#device = device;
-    network.devices.connections += 1;
   }
 
   /** Everything up to this log index has been written. */
   wrote(index: number): void {
+    if (this.#isClosed || index <= this.#written) return;
     this.#written = index;
+    this.#output.transport.write('', () => {
+      this.#sent = index;
+      this.#announce();
+    });
     this.#schedule();
   }
 
@@ -56,7 +57,9 @@ export class DeliveryProbe {
     this.#ping = null;
     this.#confirmed = ping.index;
     devices.advance(this.#device, ping.index);
-    this.#nextPingMs = clock.monotonicMs() + this.#pauseAfter(clock.monotonicMs() - ping.sentMs);
+    this.#leaseEndMs = ping.sentMs + leaseMs;
+    this.#announce();
+    this.#nextPingMs = clock.monotonicMs() + pingPauseMs;
     this.#onConfirmed?.();
     this.#schedule();
     return true;
@@ -64,28 +67,27 @@ export class DeliveryProbe {
 
   /** Asks at once. Resolves when the client has confirmed all that was written, or is gone. */
   async confirm(): Promise<void> {
-    if (this.#written === this.#confirmed) return;
-    this.#send();
+    if (this.#isClosed || this.#written === this.#confirmed) return;
+    if (this.#ping?.index !== this.#written) this.#send();
     await new Promise<void>((resolve) => {
       this.#onConfirmed = resolve;
     });
   }
 
+  /** The client may have left lines unread, so only its answers count from now on. */
   close(): void {
-    this.#network.devices.connections -= 1;
+    if (this.#hasLease) this.#network.leases.revoke(this.#device);
+    this.#isClosed = true;
     this.#timer?.cancel();
     this.#onConfirmed?.();
   }
 
-  #pauseAfter(answerMs: number): number {
-    const nowMs = this.#network.clock.monotonicMs();
-    const isLate = answerMs > lateAnswerMs;
-    if (isLate && nowMs - this.#lastLateMs < queueMemoryMs) this.#queuedUntilMs = nowMs + queueMemoryMs;
-    if (isLate) this.#lastLateMs = nowMs;
-    if (isLate || nowMs < this.#queuedUntilMs) return queuedPauseMs;
-    if (this.isThrottled) return throttledPauseMs;
-    const sharedMs = pauseMs.perConnection * this.#network.devices.connections;
-    return Math.min(Math.max(pauseMs.least, sharedMs), pauseMs.most);
+  get #hasLease(): boolean {
+    return !this.#isClosed && this.#network.clock.monotonicMs() < this.#leaseEndMs;
+  }
+
+  #announce(): void {
+    if (this.#hasLease) this.#network.leases.announce(this.#device, this.#sent, this.#leaseEndMs);
   }
 
   #schedule(): void {

@@ -9,15 +9,17 @@ export interface Device {
   readonly device: string;
 }
 
+export interface DeviceCursor extends Device {
+  readonly index: number;
+}
+
 /** Whether every node knows device cursors, notices, actions and reasons. */
 export function supportsIrcFields(view: ChatView): boolean {
   return view.format >= 5;
 }
 
 /** The log index up to which each device has confirmed its messages. */
-export class DeviceCursors extends Coalescer<Device & { readonly index: number }> {
-  /** Connections of this node that move a cursor. */
-  connections = 0;
+export class DeviceCursors extends Coalescer<DeviceCursor> {
   readonly #view: ChatView;
 
   constructor(clock: Clock, view: ChatView, proposeOwn: ProposeOwn) {
@@ -27,9 +29,9 @@ export class DeviceCursors extends Coalescer<Device & { readonly index: number }
         const { kind } = await proposeOwn({ kind: 'advance-devices', cursors });
         return kind === 'applied';
       },
-      keyOf,
+      keyOf: deviceKey,
       join: (known, cursor) => (cursor.index > known.index ? cursor : null),
-      // Short, because a crash repeats the messages of this time.
+      // Short, because the client may log in at another node at once.
       flushMs: 5,
       batchFacts: 1_024,
       waitingFacts: 65_536,
@@ -40,14 +42,31 @@ export class DeviceCursors extends Coalescer<Device & { readonly index: number }
   /** Undefined for a new device. */
   of(device: Device): number | undefined {
     const stored = this.#view.profiles.deviceCursor(device.account, device.device);
-    return this.known(keyOf(device)).reduce((highest, { index }) => Math.max(highest ?? 0, index), stored);
+    return this.known(deviceKey(device)).reduce(
+      (highest, { index }) => Math.max(highest ?? 0, index),
+      stored,
+    );
   }
 
   advance(device: Device, index: number): void {
     if (supportsIrcFields(this.#view)) this.add({ ...device, index });
   }
+
+  /** The log index up to which failed nodes have sent messages to the device; 0 if none has. */
+  presumed(device: Device): number {
+    return this.of(presumedName(device)) ?? 0;
+  }
+
+  presume(cursor: DeviceCursor): void {
+    if (cursor.index > (this.of(cursor) ?? 0)) this.advance(presumedName(cursor), cursor.index);
+  }
 }
 
-function keyOf({ account, device }: Device): string {
+/** The second cursor is stored as another device. No login has this name, since its device follows the last `@`. */
+function presumedName({ account, device }: Device): Device {
+  return { account, device: `@${device}` };
+}
+
+export function deviceKey({ account, device }: Device): string {
   return `${account} ${device}`;
 }

@@ -33,6 +33,8 @@ export class Feed implements Sink {
   #subscription: Subscription | null = null;
   /** Messages up to this log index are replayed. */
   #replayEnd = 0;
+  /** Log index of the last event. */
+  #written = 0;
   /** Revisions of messages that were read from the store with their edits applied, by msgid. */
   readonly #shownRevisions = new Map<string, number>();
   /** While a request runs: the account's first event and all after it, with their bytes in the outbox's window. */
@@ -49,6 +51,7 @@ export class Feed implements Sink {
     this.#probe = probe;
     this.#edits = new PendingEdits(client.network.clock, (edit) => {
       if (!this.lags) client.output.push(...this.#linesOf(edit));
+      this.#reportProgress();
     });
   }
 
@@ -162,7 +165,13 @@ export class Feed implements Sink {
       }
       this.#subscription?.outbox.taken(windowBytes);
     });
-    if (this.#subscription !== null) this.#probe?.wrote(index);
+    this.#written = index;
+    this.#reportProgress();
+  }
+
+  /** The device's cursor stays before an edit that waits, so that the next connection gets it. */
+  #reportProgress(): void {
+    this.#probe?.wrote(Math.min(this.#written, this.#edits.oldestIndex - 1));
   }
 
   /** Responds to commands that had no event, such as a repeated reaction. */

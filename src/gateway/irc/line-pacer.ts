@@ -2,21 +2,40 @@ import type { Clock } from '../../base/clock.ts';
 
 /** A client may send the lines of this time at once. */
 const burstMs = 4_000;
-/** Lines after which other connections get their turn, also without a limit. */
-const turnLines = 16;
+/** Also without a limit, a client floods while it is this many lines ahead of one line in `floodLineMs`. */
+export const floodLines = 16;
+const floodLineMs = 100;
 /** Lines of a long reply that count as one line of the client. */
 const replyLinesPerLine = 25;
+
+/** All flooding clients of a node take turns, one line in each turn of the event loop, so that their number does not delay the others. */
+export class FloodQueue {
+  readonly #clock: Clock;
+  #last = Promise.resolve();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  wait(): Promise<void> {
+    this.#last = this.#last.then(() => new Promise((resolve) => this.#clock.after(0, resolve)));
+    return this.#last;
+  }
+}
 
 /** Delays the lines of a flooding client. While a line waits, the connection reads only a bounded number ahead. */
 export class LinePacer {
   readonly #clock: Clock;
+  readonly #floods: FloodQueue;
   readonly #lineMs: number;
   /** When the lines so far would have arrived at the allowed rate. */
   #dueMs = 0;
-  #lines = 0;
+  /** The same at one line in `floodLineMs`, and at most `floodLines` ahead. */
+  #calmMs = 0;
 
   /** `linesPerSecond` 0: unlimited. */
-  constructor(clock: Clock, linesPerSecond: number) {
+  constructor(clock: Clock, linesPerSecond: number, floods: FloodQueue) {
+    this.#floods = floods;
     this.#clock = clock;
     this.#lineMs = linesPerSecond === 0 ? 0 : 1_000 / linesPerSecond;
   }
@@ -30,9 +49,11 @@ export class LinePacer {
   async admit(): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     this.#dueMs = Math.max(this.#dueMs, nowMs) + this.#lineMs;
-    this.#lines += 1;
-    const waitMs = Math.max(0, this.#dueMs - nowMs - burstMs);
-    if (waitMs > 0 || this.#lines % turnLines === 0)
-      await new Promise<void>((resolve) => this.#clock.after(waitMs, resolve));
+    const waitMs = this.#dueMs - nowMs - burstMs;
+    const floodFromMs = nowMs + floodLines * floodLineMs;
+    const isFlooding = this.#calmMs + floodLineMs > floodFromMs;
+    this.#calmMs = Math.min(Math.max(this.#calmMs, nowMs) + floodLineMs, floodFromMs);
+    if (waitMs > 0) await new Promise<void>((resolve) => this.#clock.after(waitMs, resolve));
+    if (isFlooding) await this.#floods.wait();
   }
 }

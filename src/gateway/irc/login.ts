@@ -12,7 +12,6 @@ import { NumericError, type Refusals } from './refusals.ts';
 import { passBarrier, Requests } from './requests.ts';
 
 const defaultDevice = 'irc';
-const deviceChars = 64;
 /** Digits that a guest's name leaves free for its number. */
 const numberChars = 6;
 const nodeFaults: ReadonlySet<ErrorCode> = new Set([
@@ -32,8 +31,11 @@ export function isRefusedLogin(error: unknown): error is CodedError {
 export async function logIn(client: Client, identity: string, password: string): Promise<void> {
   await passBarrier(client.network);
   const { user, device } = splitIdentity(client.network, identity);
-  if (device.length > deviceChars)
-    throw new CodedError('TOO_LONG', `The name of a device has at most ${deviceChars} characters.`);
+  if (device.length > limits.deviceNameChars)
+    throw new CodedError(
+      'TOO_LONG',
+      `The name of a device has at most ${limits.deviceNameChars} characters.`,
+    );
   await enter(client, { op: 'login', user, password }, device);
 }
 

@@ -5,8 +5,10 @@ import type { Counters } from '../connections/counters.ts';
 import type { Delivery } from '../connections/subscription.ts';
 import type { Policy } from '../requests/policy.ts';
 import type { Service } from '../requests/service.ts';
+import type { DeliveryLeases } from './delivery-leases.ts';
 import type { DeviceCursors } from './device-cursors.ts';
 import type { Directory } from './directory.ts';
+import type { FloodQueue } from './line-pacer.ts';
 import type { OutageDetector } from './outage-detector.ts';
 
 /** The cluster as an IRC network: what all IRC connections of a node share. */
@@ -28,5 +30,7 @@ export interface Network {
   readonly delivery: Delivery;
   readonly directory: Directory;
   readonly devices: DeviceCursors;
+  readonly leases: DeliveryLeases;
+  readonly floods: FloodQueue;
   readonly outage: OutageDetector;
 }

@@ -17,6 +17,12 @@ export class PendingEdits {
     this.#show = show;
   }
 
+  /** Log index of the first edit that waits; infinite if none does. */
+  get oldestIndex(): number {
+    const [oldest] = this.#pending.values();
+    return oldest?.edit.entry.index ?? Number.POSITIVE_INFINITY;
+  }
+
   add(edit: AmendmentPush): void {
     this.cancel(edit);
     this.#pending.set(keyOf(edit), {

@@ -6,21 +6,26 @@ import type { Outgoing } from '../../protocol/irc/message.ts';
 import type { Engine, PeerBus } from '../../replication/ports/engine.ts';
 import type { LineConnection, LineSession } from '../lines/line-connection.ts';
 import { awayLine } from './channel-lines.ts';
+import { DeliveryLeases } from './delivery-leases.ts';
+import { answerMs } from './delivery-probe.ts';
 import { DeviceCursors } from './device-cursors.ts';
 import { Directory } from './directory.ts';
+import { FloodQueue } from './line-pacer.ts';
 import type { Network } from './network.ts';
 import { OutageDetector } from './outage-detector.ts';
 import { IrcSession } from './session.ts';
 import type { User } from './user.ts';
 import { type Invitation, UserNotes } from './user-notes.ts';
 
-export interface IrcServerOptions extends Omit<Network, 'directory' | 'devices' | 'outage'> {
+export interface IrcServerOptions
+  extends Omit<Network, 'directory' | 'devices' | 'leases' | 'floods' | 'outage'> {
+  readonly node: number;
   readonly engine: Pick<Engine<unknown, ChatEvent>, 'onApplied' | 'onLeader'>;
   readonly bus: Pick<PeerBus, 'onPeer'>;
 }
 
-/** How long a stopping node waits for the last PONGs, and then for their cursors. */
-const confirmMs = 1_000;
+/** How long a stopping node waits for the commit of the last cursors. */
+const commitMs = 1_000;
 
 /** The IRC connections of one node. Tells them what concerns people and the cluster; conversations reach them through their feeds. */
 export class IrcServer {
@@ -30,7 +35,7 @@ export class IrcServer {
   readonly #displayNames = new Map<AccountId, string | null>();
   readonly #unsubscribe: readonly (() => void)[];
 
-  constructor({ engine, bus, ...options }: IrcServerOptions) {
+  constructor({ node, engine, bus, ...options }: IrcServerOptions) {
     const { clock, view, service } = options;
     const { presence } = options.delivery;
     const notes = new UserNotes(clock, presence, () => this.#users().map(({ account }) => account.id));
@@ -41,6 +46,8 @@ export class IrcServer {
       directory,
       outage,
       devices: new DeviceCursors(clock, view, service.proposeOwn),
+      leases: new DeliveryLeases(clock, presence, node),
+      floods: new FloodQueue(clock),
     };
     directory.presenceChanges.add((account) => this.#announcePresence(account));
     notes.awayChanges.add((account) => this.#announceAway(account));
@@ -51,8 +58,10 @@ export class IrcServer {
       engine.onApplied(({ events }) => {
         for (const event of events) this.#observe(event);
       }),
-      bus.onPeer((_node, isUp) => {
+      bus.onPeer((peer, isUp) => {
+        const { leases, devices } = this.#network;
         if (isUp) notes.repeat();
+        else for (const cursor of leases.takeOver(peer)) devices.presume(cursor);
       }),
     ];
   }
@@ -73,22 +82,23 @@ export class IrcServer {
       feed.stop();
       return probe.confirm();
     });
-    await atMost(clock, confirmMs, Promise.all(confirmations));
-    await devices.flushWithin(confirmMs);
+    await atMost(clock, answerMs, Promise.all(confirmations));
+    await devices.flushWithin(commitMs);
   }
 
-  /** After the connections have closed: waits for their logouts and cursors. */
+  /** After the connections have closed: waits for their logouts, cursors and revoked leases. */
   async flush(): Promise<void> {
     await Promise.all([
       this.#network.devices.flush(),
+      this.#network.leases.flush(),
       ...Array.from(this.#sessions, (session) => session.ended()),
     ]);
   }
 
   stop(): void {
-    const { directory, devices, outage } = this.#network;
+    const { directory, devices, leases, outage } = this.#network;
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
-    for (const part of [directory, devices, outage]) part.stop();
+    for (const part of [directory, devices, leases, outage]) part.stop();
   }
 
   #users(): readonly User[] {

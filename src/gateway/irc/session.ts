@@ -15,8 +15,6 @@ import { User } from './user.ts';
 
 export const pingAfterMs = 90_000;
 export const pingTimeoutMs = 60_000;
-/** irssi sets its user mode right after 001, unless its flood protection delays that. */
-const unthrottledMs = 1_500;
 
 /** Runs the lines of one IRC connection, one at a time. */
 export class IrcSession implements LineSession {
@@ -26,14 +24,13 @@ export class IrcSession implements LineSession {
   #user: User | null = null;
   #running = Promise.resolve();
   #heardMs = 0;
-  #welcomedMs = 0;
   #silence: Timer | null = null;
   #logout: Promise<void> | null = null;
 
   /** `onEnded`: the connection is closed and its login has ended. */
   constructor(network: Network, connection: LineConnection, onEnded: () => void) {
     this.#client = new Client(network, connection);
-    this.#pacer = new LinePacer(network.clock, network.linesPerSecond);
+    this.#pacer = new LinePacer(network.clock, network.linesPerSecond, network.floods);
     this.#onEnded = onEnded;
   }
 
@@ -92,7 +89,6 @@ export class IrcSession implements LineSession {
     if (line.command !== 'PONG' || this.#user?.probe?.answered(line.params) !== true)
       await this.#pacer.admit();
     if (line.command === '' || client.isClosed) return;
-    this.#observeThrottling(line);
     output.beginResponse(line.tags.get('label'));
     try {
       await this.#execute(line);
@@ -135,18 +131,10 @@ export class IrcSession implements LineSession {
     return command.run(user, line);
   }
 
-  #observeThrottling({ command, params }: Incoming): void {
-    const { handshake } = this.#client;
-    if (handshake !== null && command === 'JOIN' && params[0] === '') handshake.isIrssi = true;
-    const probe = this.#user?.probe ?? null;
-    if (probe !== null && command === 'MODE' && this.#heardMs - this.#welcomedMs < unthrottledMs)
-      probe.isThrottled = false;
-  }
-
   /** Sends 001 once the handshake is complete. */
   async #welcome(handshake: Handshake): Promise<void> {
     const client = this.#client;
-    const { view, directory, clock } = client.network;
+    const { view, directory } = client.network;
     const { nick, names, isNegotiating } = handshake;
     if (nick === undefined || names === undefined || isNegotiating === true) return;
     await completeLogin(client, handshake, nick);
@@ -158,10 +146,8 @@ export class IrcSession implements LineSession {
     directory.notes.update(account.id, names);
     const user = new User(client, account, client.login);
     this.#user = user;
-    if (user.probe !== null) user.probe.isThrottled = handshake.isIrssi === true;
     this.#watchSilence();
     await user.start(greetingLines(user));
-    this.#welcomedMs = clock.monotonicMs();
   }
 
   #logOut(quitReason: string): Promise<void> {

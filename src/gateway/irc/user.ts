@@ -56,15 +56,17 @@ export class User {
     this.feed = new Feed(client, account, this.channels, this.probe);
     this.#ends = [
       network.delivery.presence.connect(account.id),
-      () => this.feed.stop(),
       () => this.probe?.close(),
+      () => this.feed.stop(),
     ];
   }
 
   /** Writes the greeting, the channels and the missed messages, and starts live delivery. */
   async start(greeting: readonly Outgoing[]): Promise<void> {
     const { network, output, account } = this;
-    const cursor = await this.#loadCursor();
+    const confirmed = await this.#loadCursor();
+    const presumed = Math.min(network.devices.presumed(this.#device), network.delivery.hub.index);
+    const cursor = Math.max(confirmed, presumed);
     const after = await findReplayStart(network, account.id, cursor);
     output.push(...greeting);
     await this.channels.reconcileAll();
@@ -78,6 +80,12 @@ export class User {
       output.push(
         output.notice(
           `You missed more than ${replayMessages} messages. The older ones are at ${network.origin}`,
+        ),
+      );
+    } else if (cursor > confirmed) {
+      output.push(
+        output.notice(
+          `Your previous node failed. If messages of its last seconds are missing, they are at ${network.origin}`,
         ),
       );
     }

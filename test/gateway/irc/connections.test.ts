@@ -11,7 +11,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import { commands } from '../../../src/gateway/irc/commands/table.ts';
-import { LinePacer } from '../../../src/gateway/irc/line-pacer.ts';
+import { FloodQueue, floodLines, LinePacer } from '../../../src/gateway/irc/line-pacer.ts';
 import { pingAfterMs, pingTimeoutMs } from '../../../src/gateway/irc/session.ts';
 import { hashSecret } from '../../../src/gateway/secrets/identifiers.ts';
 import { TransportSecurity } from '../../../src/tls/transport-security.ts';
@@ -181,7 +181,7 @@ t.test('irc: a silent client is asked, then disconnected', async (t) => {
 
 t.test('irc: a flood gets its burst and then the allowed rate', async (t) => {
   const clock = new VirtualClock();
-  const pacer = new LinePacer(clock, 10);
+  const pacer = new LinePacer(clock, 10, new FloodQueue(clock));
   let admitted = 0;
   const flood = (async () => {
     for (; admitted < 100; admitted++) await pacer.admit();
@@ -195,6 +195,30 @@ t.test('irc: a flood gets its burst and then the allowed rate', async (t) => {
   t.equal(admitted, 90, 'a long reply counts');
   await clock.advance(1_000);
   await flood;
+});
+
+t.test('irc: floods without a limit share one line a turn, and others do not wait for them', async (t) => {
+  const turns: (() => void)[] = [];
+  const clock = new VirtualClock();
+  clock.after = (_delayMs, action) => {
+    turns.push(action);
+    return { cancel: () => undefined };
+  };
+  const floods = new FloodQueue(clock);
+  const admitted: string[] = [];
+  const send = async (name: string, lines: number): Promise<void> => {
+    const pacer = new LinePacer(clock, 0, floods);
+    for (let line = 0; line < lines; line++) await pacer.admit().then(() => admitted.push(name));
+  };
+  for (const name of ['a', 'b']) void send(name, floodLines + 2);
+  await send('calm', floodLines);
+  await clock.advance(0);
+  t.equal(admitted.splice(0).length, 3 * floodLines);
+  for (const name of 'abab') {
+    for (const run of turns.splice(0)) run();
+    await clock.advance(0);
+    t.strictSame(admitted.splice(0), [name]);
+  }
 });
 
 t.test('irc: every labelled command gets one response, whatever its parameters', async (t) => {

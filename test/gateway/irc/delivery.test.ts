@@ -1,8 +1,9 @@
 /** Replay, device cursors, retries, and clients that do not keep up. */
-import t from 'tap';
-import { firstPingMs, queuedPauseMs, throttledPauseMs } from '../../../src/gateway/irc/delivery-probe.ts';
+import t, { type Test } from 'tap';
+import { firstPingMs, leaseMs, pingPauseMs } from '../../../src/gateway/irc/delivery-probe.ts';
 import { replayMessages } from '../../../src/gateway/irc/history.ts';
 import { outageMs } from '../../../src/gateway/irc/outage-detector.ts';
+import { editDelayMs } from '../../../src/gateway/irc/pending-edits.ts';
 import { retryMs } from '../../../src/gateway/irc/requests.ts';
 import { repeatMs } from '../../../src/gateway/irc/user-notes.ts';
 import { until } from '../../harness/gateway.ts';
@@ -20,12 +21,38 @@ async function pong(client: IrcClient): Promise<number> {
   return index;
 }
 
+async function untilStored(irc: IrcCluster, device: string, index: number): Promise<void> {
+  const { machine } = irc.node(2).engine;
+  await until(() => machine.profiles.deviceCursor(machine.accountByName('ann')?.id ?? 0, device) === index);
+}
+
 async function replayOf(
   irc: IrcCluster,
   identity: string,
   capabilities = 'server-time',
 ): Promise<readonly string[]> {
   return textsOf(await (await irc.connect(2)).logIn(identity, capabilities));
+}
+
+/** ann, on node 1, has confirmed one message and was sent another. */
+async function startReader(t: Test) {
+  const irc = await startIrc(t);
+  const [ann, bob] = [await irc.member('ann'), await irc.member('bob', '', 2)];
+  let notes = 0;
+  irc.node(2).engine.bus.onMessage((_node, payload) => {
+    if (Buffer.from(payload).includes('"leases"')) notes += 1;
+  });
+  /** Waits until node 2 has heard of the action's effect on ann's lease. */
+  const announced = async (action: () => Promise<unknown>): Promise<void> => {
+    const before = notes;
+    await action();
+    await until(() => notes > before);
+  };
+  await bob.ask('PRIVMSG #team :confirmed');
+  await irc.clock.advance(firstPingMs);
+  await announced(async () => untilStored(irc, 'irc', await pong(ann)));
+  await announced(() => bob.ask('PRIVMSG #team :unconfirmed'));
+  return { ...irc, ann, bob, announced, fail: () => irc.node(2).engine.bus.link(1, false) };
 }
 
 t.test('irc: another node replays to a device what it has not confirmed', async (t) => {
@@ -36,8 +63,7 @@ t.test('irc: another node replays to a device what it has not confirmed', async 
   await bob.ask('PRIVMSG #team :behind the PING');
   const index = await pong(ann);
   await ann.ask('PONG :999999', 'QUIT');
-  const { machine } = irc.node(2).engine;
-  await until(() => machine.profiles.deviceCursor(machine.accountByName('ann')?.id ?? 0, 'desk') === index);
+  await untilStored(irc, 'desk', index);
   await bob.ask('PRIVMSG ann :missed');
   t.strictSame(await replayOf(irc, 'ann@new'), [], 'a new device gets nothing');
   t.strictSame(await replayOf(irc, 'ann@desk', 'draft/chathistory'), [], 'nor does a client that fetches');
@@ -104,35 +130,66 @@ t.test('irc: a stopping node stores what its clients have', async (t) => {
   t.strictSame(await replayOf(irc, 'ann'), ['after']);
 });
 
-for (const { client, first, mode, answerMs, pauseMs } of [
-  {
-    client: 'irssi with flood protection',
-    first: ['JOIN :'],
-    mode: [],
-    answerMs: 0,
-    pauseMs: throttledPauseMs,
-  },
-  { client: 'irssi without it', first: ['JOIN :'], mode: ['MODE ann +i'], answerMs: 0, pauseMs: 0 },
-  { client: 'a client that queues its PONGs', first: [], mode: [], answerMs: 2_000, pauseMs: queuedPauseMs },
-]) {
-  t.test(`irc: PINGs leave ${client} time to send what is typed`, async (t) => {
-    const { connect, clock } = await startIrc(t);
-    const ann = await connect();
-    await ann.ask(...first);
-    await ann.logIn('ann');
-    await ann.ask(...mode, 'PRIVMSG ann :1');
-    await clock.advance(firstPingMs + answerMs);
-    await pong(ann);
-    await clock.advance(queuedPauseMs);
-    const ping = (await ann.ask('PRIVMSG ann :2')).find(isPing) ?? '';
-    await clock.advance(answerMs);
-    await ann.ask(ping.replace('PING', 'PONG'));
-    await clock.advance(1_000);
-    t.equal((await ann.ask('PRIVMSG ann :3')).some(isPing), pauseMs === 0);
-    await clock.advance(pauseMs);
-    t.equal((await ann.ask()).some(isPing), pauseMs > 0);
-  });
-}
+t.test('irc: PINGs leave a flood protection time to send what is typed', async (t) => {
+  const { ann, clock } = await startReader(t);
+  await clock.advance(pingPauseMs - 1);
+  t.notOk((await ann.ask()).some(isPing));
+  await clock.advance(1);
+  t.ok((await ann.ask()).some(isPing));
+});
+
+t.test('irc: what a failed node has sent to a reading client is not repeated', async (t) => {
+  const irc = await startReader(t);
+  irc.fail();
+  await irc.bob.ask('PRIVMSG #team :missed');
+  const lines = await (await irc.connect(2)).logIn('ann', 'server-time');
+  t.strictSame(textsOf(lines), ['missed']);
+  t.match(lines.at(-2), 'NOTICE ann :Your previous node failed.');
+});
+
+t.test('irc: what is unconfirmed is repeated while the node holds the old connection', async (t) => {
+  t.strictSame(await replayOf(await startReader(t), 'ann'), ['unconfirmed']);
+});
+
+t.test('irc: what is unconfirmed is repeated if the client ended before its node', async (t) => {
+  const irc = await startReader(t);
+  await irc.announced(async () => irc.ann.lines.close());
+  irc.fail();
+  t.strictSame(await replayOf(irc, 'ann'), ['unconfirmed']);
+});
+
+t.test('irc: what is unconfirmed is repeated if the client fell silent before its node failed', async (t) => {
+  const irc = await startReader(t);
+  await irc.clock.advance(leaseMs - 1);
+  await irc.announced(() => irc.bob.ask('PRIVMSG #team :asleep'));
+  await irc.clock.advance(1);
+  irc.fail();
+  t.strictSame(await replayOf(irc, 'ann'), ['unconfirmed', 'asleep']);
+});
+
+t.test('irc: an edit that still waited is shown on the next connection, once', async (t) => {
+  const irc = await startIrc(t);
+  const ann = await irc.member('ann');
+  const web = await NativeClient.join(irc.node().httpPort, 'web');
+  await web.change({ op: 'send', to: '#lobby', text: 'tpyo' });
+  await web.change({ op: 'edit', conversation: 'lobby', sequence: 1, text: 'typo' });
+  await irc.clock.advance(firstPingMs);
+  await pong(ann);
+  ann.lines.close();
+  const second = await irc.member('ann');
+  await irc.clock.advance(editDelayMs);
+  const lines = await second.ask();
+  t.strictSame(
+    lines.filter((line) => !isPing(line)),
+    [':web NOTICE #lobby :(edited) typo'],
+  );
+  await second.ask(...lines.filter(isPing).map((line) => line.replace('PING', 'PONG')));
+  await irc.clock.advance(pingPauseMs);
+  await pong(second);
+  const third = await irc.member('ann');
+  await irc.clock.advance(editDelayMs);
+  t.strictSame(await third.ask(), []);
+});
 
 t.test('irc: a message with a lost result takes effect once, and its echo stands in log order', async (t) => {
   const irc = await startIrc(t);
