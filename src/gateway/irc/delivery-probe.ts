@@ -15,6 +15,10 @@ export const pingPauseMs = 5_000;
 export const answerMs = 2_500;
 /** A client counts as reading from a PING that it answered until the next answer is overdue. */
 export const leaseMs = answerMs + pingPauseMs + answerMs;
+/** After a login, clients queue these for each channel, and typed lines wait behind them. PONGs would prolong that. */
+const syncCommands: ReadonlySet<string> = new Set(['JOIN', 'MODE', 'WHO', 'WHOIS']);
+/** For how long after an answer they postpone the next PING. */
+export const postponeMs = 20_000;
 
 export class DeliveryProbe {
   readonly #network: Network;
@@ -24,6 +28,7 @@ export class DeliveryProbe {
   #written = 0;
   #sent = 0;
   #confirmed = 0;
+  #answeredMs = Number.NEGATIVE_INFINITY;
   #leaseEndMs = Number.NEGATIVE_INFINITY;
   #ping: { readonly index: number; readonly sentMs: number } | null = null;
   /** Null before the first answer. */
@@ -57,12 +62,17 @@ export class DeliveryProbe {
     this.#ping = null;
     this.#confirmed = ping.index;
     devices.advance(this.#device, ping.index);
-    this.#leaseEndMs = ping.sentMs + leaseMs;
-    this.#announce();
-    this.#nextPingMs = clock.monotonicMs() + pingPauseMs;
+    this.#answeredMs = clock.monotonicMs();
+    this.#renew(ping.sentMs);
     this.#onConfirmed?.();
-    this.#schedule();
     return true;
+  }
+
+  /** Takes every command of the client. */
+  heard(command: string): void {
+    const nowMs = this.#network.clock.monotonicMs();
+    if (syncCommands.has(command) && this.#ping === null && nowMs < this.#answeredMs + postponeMs)
+      this.#renew(nowMs);
   }
 
   /** Asks at once. Resolves when the client has confirmed all that was written, or is gone. */
@@ -84,6 +94,16 @@ export class DeliveryProbe {
 
   get #hasLease(): boolean {
     return !this.#isClosed && this.#network.clock.monotonicMs() < this.#leaseEndMs;
+  }
+
+  /** Starts a lease at `aliveMs`, and the pause before the next PING now. */
+  #renew(aliveMs: number): void {
+    this.#leaseEndMs = aliveMs + leaseMs;
+    this.#announce();
+    this.#nextPingMs = this.#network.clock.monotonicMs() + pingPauseMs;
+    this.#timer?.cancel();
+    this.#timer = null;
+    this.#schedule();
   }
 
   #announce(): void {

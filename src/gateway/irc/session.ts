@@ -89,6 +89,7 @@ export class IrcSession implements LineSession {
     if (line.command !== 'PONG' || this.#user?.probe?.answered(line.params) !== true)
       await this.#pacer.admit();
     if (line.command === '' || client.isClosed) return;
+    this.#user?.probe?.heard(line.command);
     output.beginResponse(line.tags.get('label'));
     try {
       await this.#execute(line);

@@ -1,6 +1,6 @@
 /** Replay, device cursors, retries, and clients that do not keep up. */
 import t, { type Test } from 'tap';
-import { firstPingMs, leaseMs, pingPauseMs } from '../../../src/gateway/irc/delivery-probe.ts';
+import { firstPingMs, leaseMs, pingPauseMs, postponeMs } from '../../../src/gateway/irc/delivery-probe.ts';
 import { replayMessages } from '../../../src/gateway/irc/history.ts';
 import { outageMs } from '../../../src/gateway/irc/outage-detector.ts';
 import { editDelayMs } from '../../../src/gateway/irc/pending-edits.ts';
@@ -136,6 +136,20 @@ t.test('irc: PINGs leave a flood protection time to send what is typed', async (
   t.notOk((await ann.ask()).some(isPing));
   await clock.advance(1);
   t.ok((await ann.ask()).some(isPing));
+});
+
+t.test('irc: queries about channels postpone the PING for a bounded time, and keep the lease', async (t) => {
+  const irc = await startReader(t);
+  const stepMs = pingPauseMs - 1_000;
+  for (let elapsedMs = 0; elapsedMs < postponeMs; elapsedMs += stepMs) {
+    await irc.announced(async () => t.notOk((await irc.ann.ask('MODE #team')).some(isPing)));
+    await irc.clock.advance(stepMs);
+  }
+  await irc.ann.ask('MODE #team');
+  await irc.clock.advance(stepMs);
+  t.ok((await irc.ann.ask()).some(isPing));
+  irc.fail();
+  t.strictSame(await replayOf(irc, 'ann'), []);
 });
 
 t.test('irc: what a failed node has sent to a reading client is not repeated', async (t) => {
