@@ -4,6 +4,7 @@ import { Value, type ValueError, ValuePointer } from '@sinclair/typebox/value';
 import { CodedError } from './errors.ts';
 import { parseJsonText } from './json-text.ts';
 import { GIB, MIB } from './limits.ts';
+import { isLoopback } from './loopback.ts';
 import { findSignInFault, locateSecretFiles, signInSchema } from './sign-in-config.ts';
 import {
   isPlainText,
@@ -251,10 +252,6 @@ export function nodeConfig(config: ClusterConfig, id: number): NodeConfig {
   if (node !== undefined) return node;
   const known = config.nodes.map((candidate) => candidate.id).join(', ');
   throw invalid(`there is no node ${id} in the configuration (it lists ${known})`);
-}
-
-export function isLoopback(host: string): boolean {
-  return host.toLowerCase() === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 }
 
 /** An address to listen on, which no client can connect to. */

@@ -3,8 +3,9 @@
 import { randomBytes } from 'node:crypto';
 import { assert } from '../base/assert.ts';
 import { atMost, type Timer } from '../base/clock.ts';
-import { isLocalOnly, isLoopback, listenHost, nodeConfig } from '../base/config.ts';
+import { isLocalOnly, listenHost, nodeConfig } from '../base/config.ts';
 import { limits } from '../base/limits.ts';
+import { isLoopback } from '../base/loopback.ts';
 import { isPlainText, originOf, type PortKind } from '../base/transport-config.ts';
 import type { EngineStatus } from '../replication/ports/engine.ts';
 import type { Material } from '../tls/material.ts';

@@ -1,6 +1,7 @@
 /** The ports of one node that speak lines: the chat port, listeners of one dialect, and ports of groups. */
 import type { WebSocket } from 'ws';
-import { isLoopback, listenHost, type NodeConfig, nodeConfig } from '../base/config.ts';
+import { listenHost, type NodeConfig, nodeConfig } from '../base/config.ts';
+import { isLoopback } from '../base/loopback.ts';
 import type { Material } from '../tls/material.ts';
 import type { MaterialSource } from '../tls/transport-security.ts';
 import type { Admission } from './connections/address-limits.ts';

@@ -2,8 +2,8 @@
 import { createPublicKey, randomBytes } from 'node:crypto';
 import { chmod, mkdir, open, readFile, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isLoopback } from '../base/config.ts';
 import { CodedError } from '../base/errors.ts';
+import { isLoopback } from '../base/loopback.ts';
 import {
   type Issuer,
   keyIdentifierOf,

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type ClusterConfig, isLoopback, parseConfig } from '../../base/config.ts';
+import { type ClusterConfig, parseConfig } from '../../base/config.ts';
 import { CodedError } from '../../base/errors.ts';
+import { isLoopback } from '../../base/loopback.ts';
 import { decodeText } from '../../base/text-decoding.ts';
 import { parseAddresses, type ServerAddress } from '../../client/index.ts';
 import type { Arguments, Flag } from '../program/arguments.ts';

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { rootCertificates } from 'node:tls';
-import { isLoopback } from '../../base/config.ts';
 import { CodedError } from '../../base/errors.ts';
+import { isLoopback } from '../../base/loopback.ts';
 import { isPlainText } from '../../base/transport-config.ts';
 import { keyDirectory, keyFiles } from '../../tls/key-directory.ts';
 import { pemText } from '../../tls/pem-text.ts';

@@ -5,7 +5,8 @@ import { readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
-import { isLoopback, isUnspecified, listenHost, type NodeConfig } from '../../base/config.ts';
+import { isUnspecified, listenHost, type NodeConfig } from '../../base/config.ts';
+import { isLoopback } from '../../base/loopback.ts';
 
 /** The unit hides them: ProtectHome and PrivateTmp. */
 const hiddenDirectories = ['/home', '/root', '/run/user', '/tmp', '/var/tmp'];

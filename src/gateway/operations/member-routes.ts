@@ -1,8 +1,8 @@
 /** `/admin/members` and `/admin/transfer`: membership changes and leadership transfer. */
 import { type Static, Type } from '@sinclair/typebox';
 import type { FastifyInstance } from 'fastify';
-import { isLoopback } from '../../base/config.ts';
 import { CodedError } from '../../base/errors.ts';
+import { isLoopback } from '../../base/loopback.ts';
 import { closed, nullable } from '../../protocol/operations/schemas.ts';
 import { changeSchema } from '../../replication/formats/member-messages.ts';
 import type { ChangeOutcome, Engine } from '../../replication/ports/engine.ts';

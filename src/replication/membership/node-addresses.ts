@@ -1,4 +1,5 @@
-import { isLoopback, isUnspecified } from '../../base/config.ts';
+import { isUnspecified } from '../../base/config.ts';
+import { isLoopback } from '../../base/loopback.ts';
 import {
   addressesOf,
   addressOf,

@@ -1,4 +1,4 @@
-import { isLoopback } from '../../base/config.ts';
+import { isLoopback } from '../../base/loopback.ts';
 import type { Endpoint, PeerAddress } from '../ports/peer-transport.ts';
 
 /** Maximum number of links with nodes that are neither members nor configured. */
