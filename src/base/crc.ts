@@ -1,6 +1,9 @@
 /** CRC-32C (Castagnoli, RFC 3720 appendix B.4), eight bytes at a time. Browsers and Node have no built-in function for it. */
 const POLYNOMIAL = 0x82f63b78;
 const TABLES = 8;
+const BLOCK_BYTES = 4_096;
+/** Fewer bytes are read faster than copied. */
+const COPIED_MIN_BYTES = 32;
 
 function makeTables(): Int32Array {
   const tables = new Int32Array(256 * TABLES);
@@ -16,37 +19,43 @@ function makeTables(): Int32Array {
   return tables;
 }
 
-const T = makeTables();
-
 /** Unsigned 32-bit checksum of `bytes[start, end)`. `seed`: the checksum of preceding bytes, as in `crc32c(b, crc32c(a))`. */
-export function crc32c(bytes: Uint8Array, seed = 0, start = 0, end: number = bytes.length): number {
-  let crc = ~seed;
-  let at = start;
-  // `byte` and `entry` only assert to the compiler that their indices are in range.
-  for (const last = end - 8; at <= last; at += 8) {
-    crc ^=
-      byte(bytes, at) |
-      (byte(bytes, at + 1) << 8) |
-      (byte(bytes, at + 2) << 16) |
-      (byte(bytes, at + 3) << 24);
-    crc =
-      entry(1792 + (crc & 255)) ^
-      entry(1536 + ((crc >>> 8) & 255)) ^
-      entry(1280 + ((crc >>> 16) & 255)) ^
-      entry(1024 + (crc >>> 24)) ^
-      entry(768 + byte(bytes, at + 4)) ^
-      entry(512 + byte(bytes, at + 5)) ^
-      entry(256 + byte(bytes, at + 6)) ^
-      entry(byte(bytes, at + 7));
-  }
-  for (; at < end; at++) crc = (crc >>> 8) ^ entry((crc ^ byte(bytes, at)) & 255);
-  return ~crc >>> 0;
-}
+export const crc32c = createChecksum();
 
-function byte(bytes: Uint8Array, at: number): number {
-  return bytes[at] as number;
-}
+/** V8 compiles constants of a closure into the code, without bounds checks. Constants of a module become variables in a bundle. */
+function createChecksum() {
+  const table = makeTables();
+  // Input is copied here to be read in aligned words.
+  const words = new Int32Array(BLOCK_BYTES / 4);
+  const block = new Uint8Array(words.buffer);
+  const isLittleEndian = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1;
+  const lookUp = (word: number, offset: number): number =>
+    (table[offset + 768 + (word & 255)] as number) ^
+    (table[offset + 512 + ((word >>> 8) & 255)] as number) ^
+    (table[offset + 256 + ((word >>> 16) & 255)] as number) ^
+    (table[offset + (word >>> 24)] as number);
+  const extendByBlock = (before: number, length: number): number => {
+    let crc = before | 0;
+    const wordCount = isLittleEndian ? (length >> 3) << 1 : 0;
+    for (let at = 0; at < wordCount; at += 2) {
+      crc = lookUp(words[at + 1] as number, 0) ^ lookUp(crc ^ (words[at] as number), 1_024);
+    }
+    for (let at = 4 * wordCount; at < length; at++) crc = extendByByte(crc, block[at] as number);
+    return crc;
+  };
+  const extendByByte = (crc: number, byte: number): number =>
+    (crc >>> 8) ^ (table[(crc ^ byte) & 255] as number);
 
-function entry(index: number): number {
-  return T[index] as number;
+  return (bytes: Uint8Array, seed = 0, start = 0, end: number = bytes.length): number => {
+    let crc = ~seed;
+    let at = start;
+    while (end - at >= COPIED_MIN_BYTES) {
+      const length = Math.min(BLOCK_BYTES, end - at);
+      block.set(length === bytes.length ? bytes : bytes.subarray(at, at + length));
+      crc = extendByBlock(crc, length);
+      at += length;
+    }
+    for (; at < end; at++) crc = extendByByte(crc, bytes[at] as number);
+    return ~crc >>> 0;
+  };
 }

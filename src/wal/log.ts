@@ -106,7 +106,8 @@ class DiskLog implements LogStore {
   #writer: SegmentWriter | null = null;
   #writerSegment = 0;
   #removing: Promise<void> = Promise.resolve();
-  #spareBuffer: Uint8Array | null = null;
+  /** At most two: one batch is encoded while another is written. */
+  readonly #spareBuffers: Uint8Array[] = [];
   #sealPresent: boolean;
   #failure: CodedError | null = null;
   #closed = false;
@@ -257,8 +258,7 @@ class DiskLog implements LogStore {
     const pending = this.#batches.at(-1);
     if (pending !== undefined) pending.closed = true;
     const number = (this.#segments.at(-1)?.number ?? 0) + (newSegment ? 1 : 0);
-    const buffer = this.#spareBuffer ?? new Uint8Array(INITIAL_BUFFER_BYTES);
-    this.#spareBuffer = null;
+    const buffer = this.#spareBuffers.pop() ?? new Uint8Array(INITIAL_BUFFER_BYTES);
     const batch = new WriteBatch(
       { segment: number, offset: newSegment ? 0 : this.#end, chain: this.#chain },
       buffer,
@@ -306,7 +306,8 @@ class DiskLog implements LogStore {
       }
       this.#batches.shift();
       this.#queuedBytes -= batch.length;
-      if (batch.buffer.length <= MAX_REUSED_BUFFER_BYTES) this.#spareBuffer = batch.buffer;
+      if (batch.buffer.length <= MAX_REUSED_BUFFER_BYTES && this.#spareBuffers.length < 2)
+        this.#spareBuffers.push(batch.buffer);
       for (const waiter of batch.waiters) waiter.resolve();
     }
     this.#pumping = null;

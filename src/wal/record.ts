@@ -84,7 +84,7 @@ const TWO_32 = 2 ** 32;
 
 /** Encodes a safe integer in 8 bytes. */
 export function putSafeInteger(view: DataView, at: number, value: number): void {
-  view.setUint32(at, value % TWO_32, true);
+  view.setUint32(at, value >>> 0, true);
   view.setUint32(at + 4, Math.floor(value / TWO_32), true);
 }
 
