@@ -20,6 +20,8 @@ export interface Scan {
   readonly reverse?: boolean;
   readonly limit?: number;
   readonly snapshot?: Snapshot;
+  /** Ends a page. Default of `level`: 16 KiB. */
+  readonly highWaterMarkBytes?: number;
 }
 
 /** Creates a database without opening it. */

@@ -1,3 +1,4 @@
+import { firstAbove } from '../base/sorted.ts';
 import { StateDamage } from './damage.ts';
 import type { RowDigest } from './head.ts';
 
@@ -32,25 +33,67 @@ export class RunningDigest {
  * digest, which is checked at startup.
  */
 export class RowIndex {
-  readonly #checksums = new Map<string, number>();
+  /** Rows that changed since the start; null: deleted. */
+  readonly #changed = new Map<string, number | null>();
+  readonly #restored = new SortedChecksums();
   readonly #digest = new RunningDigest();
 
   get digest(): RowDigest {
     return this.#digest.value;
   }
 
+  /** Adds a stored row, before any change. Fast for ascending keys. */
+  restore(key: string, checksum: number): void {
+    this.#digest.add(checksum);
+    // `level` sorts by UTF-8, which differs for a few characters.
+    if (!this.#restored.append(key, checksum)) this.#changed.set(key, checksum);
+  }
+
   put(key: string, checksum: number): void {
-    const before = this.#checksums.get(key);
-    if (before !== undefined) this.#digest.remove(before);
-    this.#checksums.set(key, checksum);
+    this.#subtract(key);
+    this.#changed.set(key, checksum);
     this.#digest.add(checksum);
   }
 
   delete(key: string): void {
-    const before = this.#checksums.get(key);
-    if (before === undefined) return;
-    this.#checksums.delete(key);
-    this.#digest.remove(before);
+    this.#subtract(key);
+    if (this.#restored.get(key) === null) this.#changed.delete(key);
+    else this.#changed.set(key, null);
+  }
+
+  #subtract(key: string): void {
+    const changed = this.#changed.get(key);
+    const before = changed === undefined ? this.#restored.get(key) : changed;
+    if (before !== null) this.#digest.remove(before);
+  }
+}
+
+const BLOCK_KEYS = 32;
+const SEPARATOR = '\n';
+
+/** Checksums by ascending keys, which are joined in blocks: filled much faster than a `Map`, in a quarter of its memory. */
+class SortedChecksums {
+  readonly #checksums: number[] = [];
+  readonly #blocks: { readonly last: string; readonly keys: string }[] = [];
+  #unjoined: string[] = [];
+  #last = '';
+
+  /** False if the key cannot be stored. */
+  append(key: string, checksum: number): boolean {
+    if (key <= this.#last || key.includes(SEPARATOR)) return false;
+    this.#last = key;
+    this.#checksums.push(checksum);
+    if (this.#unjoined.push(key) === BLOCK_KEYS) {
+      this.#blocks.push({ last: key, keys: this.#unjoined.join(SEPARATOR) });
+      this.#unjoined = [];
+    }
+    return true;
+  }
+
+  get(key: string): number | null {
+    const block = firstAbove(this.#blocks, ({ last }) => last >= key);
+    const at = (this.#blocks[block]?.keys.split(SEPARATOR) ?? this.#unjoined).indexOf(key);
+    return at < 0 ? null : (this.#checksums[block * BLOCK_KEYS + at] ?? null);
   }
 }
 

@@ -1,5 +1,6 @@
 import { crc32c } from '../base/crc.ts';
 import type { Disk } from '../base/disk.ts';
+import { MIB } from '../base/limits.ts';
 import { StateDamage } from './damage.ts';
 
 /**
@@ -7,8 +8,12 @@ import { StateDamage } from './damage.ts';
  * little of what it reads, and damaged files can make it return wrong data or abort the process.
  */
 const SEAL = 'SEAL';
+/** The tables that were not read, until the state has been opened with them. */
+const UNREAD = 'SEAL.unread';
+/** Tables that a start reads, newest first, so that its duration does not grow with the history. */
+const READ_BYTES = 32 * MIB;
 /** Files that `level` recreates. */
-const IGNORED = /^(LOCK|LOG|LOG\.old|SEAL|SEAL\.tmp)$/;
+const IGNORED = /^(LOCK|LOG|LOG\.old|SEAL.*)$/;
 const TABLE = /\.ldb$/;
 const MANIFEST = /^MANIFEST-(\d+)$/;
 const LINE = /^(\S+) (\d+) ([0-9a-f]{8})$/;
@@ -27,43 +32,75 @@ export async function isSealed(disk: Disk, directory: string): Promise<boolean> 
 }
 
 /**
- * Compares all files with the seal and removes it. Without a seal (the process was killed), nothing is checked. Throws
- * `StateDamage`.
+ * Compares the files with the seal and removes it. Older tables beyond `readBytes` are left to the checksums of their values, unless the
+ * last start did not reach `confirmOpened`. Without a seal (the process was killed), nothing else is checked. Throws `StateDamage`.
  */
-export async function verifySeal(disk: Disk, directory: string): Promise<TableSums> {
-  const path = `${directory}/${SEAL}`;
-  const content = await disk.read(path);
-  if (content === null) return new Map();
-  const tables = new Map<string, FileSum>();
-  const present = new Set((await disk.list(directory)).filter((name) => !IGNORED.test(name)));
-  for (const [name, sealed] of parse(path, content)) {
-    const found = await checksumFile(disk, `${directory}/${name}`);
-    if (found === null || found.bytes !== sealed.bytes || found.checksum !== sealed.checksum) {
-      const what = found === null ? 'is missing' : 'changed since the state was closed';
-      throw damage(`${directory}/${name} ${what}`);
-    }
-    present.delete(name);
-    if (TABLE.test(name)) tables.set(name, found);
+export async function verifySeal(disk: Disk, directory: string, readBytes = READ_BYTES): Promise<TableSums> {
+  const names = (await disk.list(directory)).filter((name) => !IGNORED.test(name));
+  const sealed = await readSums(disk, `${directory}/${SEAL}`);
+  if (sealed === null) return await verifyUnread(disk, directory, names);
+  const present = new Set(names);
+  const unread = new Map<string, FileSum>();
+  let tableBytes = 0;
+  for (const [name, sum] of [...sealed].reverse()) {
+    if (!present.delete(name)) throw damage(`${directory}/${name} is missing`);
+    if (TABLE.test(name)) tableBytes += sum.bytes;
+    if (TABLE.test(name) && tableBytes > readBytes) unread.set(name, sum);
+    else await verifyFile(disk, `${directory}/${name}`, sum);
   }
   for (const name of present) throw damage(`${directory}/${name} was added since the state was closed`);
-  await disk.remove(path);
+  if (unread.size > 0) await writeSums(disk, `${directory}/${UNREAD}`, unread);
+  await disk.remove(`${directory}/${SEAL}`);
   await disk.syncDirectory(directory);
-  return tables;
+  return new Map([...sealed].filter(([name]) => TABLE.test(name)));
+}
+
+/** `level` has opened the files and read all rows without aborting the process. */
+export async function confirmOpened(disk: Disk, directory: string): Promise<void> {
+  if (!(await disk.list(directory)).includes(UNREAD)) return;
+  await disk.remove(`${directory}/${UNREAD}`);
+  await disk.syncDirectory(directory);
+}
+
+/** A compaction may have replaced some of the tables. */
+async function verifyUnread(disk: Disk, directory: string, names: readonly string[]): Promise<TableSums> {
+  const unread = await readSums(disk, `${directory}/${UNREAD}`);
+  const firstNew = firstNewNumber(names);
+  const verified = new Map<string, FileSum>();
+  for (const name of names) {
+    const sum = Number.parseInt(name, 10) < firstNew ? unread?.get(name) : undefined;
+    if (sum === undefined) continue;
+    await verifyFile(disk, `${directory}/${name}`, sum);
+    verified.set(name, sum);
+  }
+  return verified;
+}
+
+async function verifyFile(disk: Disk, path: string, sealed: FileSum): Promise<void> {
+  const found = await checksumFile(disk, path);
+  if (found?.bytes === sealed.bytes && found.checksum === sealed.checksum) return;
+  throw damage(`${path} changed since the state was closed`);
 }
 
 /** Call it after `level` is closed. */
 export async function writeSeal(disk: Disk, directory: string, known: TableSums): Promise<void> {
-  const lines: string[] = [];
+  const sums = new Map<string, FileSum>();
   const names = await disk.list(directory);
   const firstNew = firstNewNumber(names);
   for (const name of names) {
     if (IGNORED.test(name)) continue;
     const unchanged = Number.parseInt(name, 10) < firstNew ? known.get(name) : undefined;
     const sum = unchanged ?? (await checksumFile(disk, `${directory}/${name}`));
-    if (sum !== null) lines.push(`${name} ${sum.bytes} ${hex(sum.checksum)}\n`);
+    if (sum !== null) sums.set(name, sum);
   }
-  const text = lines.join('');
-  await disk.replace(`${directory}/${SEAL}`, Buffer.from(`${text}${hex(checksumOf(text))}\n`, 'latin1'));
+  await writeSums(disk, `${directory}/${SEAL}`, sums);
+}
+
+async function writeSums(disk: Disk, path: string, sums: TableSums): Promise<void> {
+  const text = Array.from(sums, ([name, { bytes, checksum }]) => `${name} ${bytes} ${hex(checksum)}\n`).join(
+    '',
+  );
+  await disk.replace(path, Buffer.from(`${text}${hex(checksumOf(text))}\n`, 'latin1'));
 }
 
 /**
@@ -74,7 +111,9 @@ function firstNewNumber(names: readonly string[]): number {
   return Math.min(...names.flatMap((name) => MANIFEST.exec(name)?.[1] ?? []).map(Number));
 }
 
-function parse(path: string, content: Uint8Array): ReadonlyMap<string, FileSum> {
+async function readSums(disk: Disk, path: string): Promise<TableSums | null> {
+  const content = await disk.read(path);
+  if (content === null) return null;
   const text = Buffer.from(content).toString('latin1');
   const end = text.lastIndexOf('\n', text.length - 2) + 1;
   const listed = text.slice(0, end);

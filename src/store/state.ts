@@ -13,14 +13,11 @@ import {
   openDatabase,
   openLevelOnDisk,
   readError,
-  scanPages,
   writeBatch,
 } from './database.ts';
 import { exportFrom } from './export.ts';
 import { Generation } from './generation.ts';
-import { noRows, readHead } from './head.ts';
 import { Install } from './install.ts';
-import { ROW_RANGE, withoutPrefix } from './keys.ts';
 import { PendingBatch } from './pending.ts';
 import {
   discardState,
@@ -30,13 +27,12 @@ import {
   stateDirectory,
   writePointer,
 } from './pointer.ts';
-import { checkRows, RunningDigest } from './row-index.ts';
+import { type RowPage, rowsOf, type StoredRow } from './row-pages.ts';
 import { Scrub } from './scrub.ts';
 import { readThrough } from './staged-reader.ts';
-import { verifySeal, writeSeal } from './state-seal.ts';
+import { confirmOpened, verifySeal, writeSeal } from './state-seal.ts';
 import type { AppliedMark, SnapshotInstall, StateStore, StateWatcher, StreamRecord } from './state-store.ts';
 import { dropStream, prepareTrims } from './stream-trim.ts';
-import { toUint8Array, unwrapValue, valueChecksum } from './value.ts';
 import { verifyState } from './verify.ts';
 
 /** Staged changes are written after this delay, or at once when they reach `BATCH_BYTES`. */
@@ -78,6 +74,7 @@ async function openGeneration(options: StateOptions, { number, made }: Pointer):
   const database = await openDirectory(options, number, !made);
   try {
     const state = await verifyState(database);
+    await confirmOpened(options.disk, stateDirectory(number));
     if (!made) {
       await options.disk.syncDirectory('.');
       await writePointer(options.disk, { number, made: true });
@@ -159,27 +156,16 @@ class LevelState implements StateStore {
     await written;
   }
 
-  async *rows(): AsyncGenerator<readonly [key: string, value: Uint8Array], void, undefined> {
+  rows(): AsyncIterable<StoredRow> {
+    return rowsOf(this.#rowPages());
+  }
+
+  async *#rowPages(): AsyncGenerator<RowPage, void, undefined> {
     await this.flush();
-    const { database } = this.#generation;
-    const release = this.#generation.hold();
-    const snapshot = database.snapshot();
-    const found = new RunningDigest();
     try {
-      for await (const page of scanPages(database, { ...ROW_RANGE, snapshot })) {
-        for (const [key, value] of page) {
-          const content = unwrapValue(key, value);
-          found.add(valueChecksum(value));
-          yield [withoutPrefix(key), toUint8Array(content)];
-        }
-      }
-      const head = await readHead(database, snapshot);
-      checkRows(found.value, head?.rows ?? noRows);
+      yield* this.#generation.rowPages();
     } catch (error) {
       throw this.#reportReadError(error);
-    } finally {
-      await snapshot.close();
-      release();
     }
   }
 
@@ -325,7 +311,7 @@ class LevelState implements StateStore {
     await writeBatch(generation.database, operations);
     const durationMs = this.#clock.monotonicMs() - startMs;
     this.#options.onBatch?.({ durationMs, bytes: pending.bytes });
-    generation.head = head;
+    generation.written(head);
     if (pending.checkpoint) this.#watcher?.digest(head.mark.index, digest);
   }
 

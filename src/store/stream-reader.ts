@@ -68,9 +68,9 @@ export async function readLast(
   return descending.reverse();
 }
 
-/** Chunks per page; most reads need only one chunk. */
+/** Chunks per page; in a quiet stream, each has one record. `level` also ends a page at 16 KiB. */
 function pageOf(range: SequenceRange): number {
-  return range.limit > 256 ? 16 : 4;
+  return Math.min(range.limit, 64);
 }
 
 async function chunkAtOrBefore(

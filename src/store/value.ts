@@ -28,13 +28,18 @@ export function addHeaderWith(keySum: number, value: Buffer): Buffer {
 
 /** Returns the content, which shares the value's memory. Throws `StateDamage`. */
 export function unwrapValue(key: string, value: Buffer): Buffer {
+  checkValue(key, value);
+  return value.subarray(VALUE_HEADER_BYTES);
+}
+
+/** Throws `StateDamage`. */
+export function checkValue(key: string, value: Buffer): void {
   if (value.length < VALUE_HEADER_BYTES || valueChecksum(value) !== checksum(key, value)) {
     throw new StateDamage('value', `The value of ${JSON.stringify(key)} in the state is damaged.`);
   }
   if (value[0] !== VERSION) {
     throw new StateDamage('version', `The value of ${JSON.stringify(key)} was written by a newer version.`);
   }
-  return value.subarray(VALUE_HEADER_BYTES);
 }
 
 /** Converts a `Buffer`, whose `slice` shares memory, into a plain `Uint8Array`. */
@@ -47,8 +52,16 @@ export function valueChecksum(value: Buffer): number {
   return value.readUInt32LE(1);
 }
 
+// Scratch space: saves a buffer for each key.
+const asciiKey = new Uint8Array(64);
+
 export function keyChecksum(key: string): number {
-  return crc32c(Buffer.from(key, 'utf8'));
+  for (let at = 0; at < key.length; at++) {
+    const unit = key.charCodeAt(at);
+    if (unit > 127 || at === asciiKey.length) return crc32c(Buffer.from(key, 'utf8'));
+    asciiKey[at] = unit;
+  }
+  return crc32c(asciiKey, 0, 0, key.length);
 }
 
 function checksum(key: string, value: Buffer): number {

@@ -1,8 +1,9 @@
 import { StateDamage } from './damage.ts';
-import { type Database, scan, scanPages } from './database.ts';
+import { type Database, scan } from './database.ts';
 import { decodeDigest, decodeLink, type Head, type Link, readHead } from './head.ts';
-import { LINK_RANGE, ROW_RANGE, STREAM_HEAD_RANGE, STREAMS_KEY, withoutPrefix } from './keys.ts';
+import { LINK_RANGE, STREAM_HEAD_RANGE, STREAMS_KEY, withoutPrefix } from './keys.ts';
 import { RowIndex, sameDigest } from './row-index.ts';
+import { type RowPage, readRowPages } from './row-pages.ts';
 import { decodeStreamHead, StreamIndex } from './stream-index.ts';
 import { unwrapValue, valueChecksum } from './value.ts';
 
@@ -11,6 +12,7 @@ export interface VerifiedState {
   readonly head: Head | null;
   readonly rows: RowIndex;
   readonly streams: StreamIndex;
+  readonly pages?: RowPage[];
 }
 
 /**
@@ -21,17 +23,14 @@ export async function verifyState(database: Database): Promise<VerifiedState> {
   const head = await readHead(database);
   await verifyLinks(database, head);
   const rows = new RowIndex();
-  for await (const page of scanPages(database, ROW_RANGE)) {
-    for (const [key, row] of page) {
-      unwrapValue(key, row);
-      rows.put(withoutPrefix(key), valueChecksum(row));
-    }
-  }
+  const pages: RowPage[] = [];
+  for await (const page of readRowPages(database, {}, (key, checksum) => rows.restore(key, checksum)))
+    pages.push(page);
   if (head !== null && !sameDigest(rows.digest, head.rows)) {
     throw hole(`found ${rows.digest.count} rows instead of ${head.rows.count}`);
   }
   if (head === null && rows.digest.count > 0) throw hole('there are rows without a head');
-  return { head, rows, streams: await verifyStreamHeads(database, head) };
+  return { head, rows, pages, streams: await verifyStreamHeads(database, head) };
 }
 
 async function verifyStreamHeads(database: Database, head: Head | null): Promise<StreamIndex> {

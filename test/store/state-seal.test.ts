@@ -1,6 +1,6 @@
 import t, { type Test } from 'tap';
 import { openDatabase, openLevelOnDisk } from '../../src/store/database.ts';
-import { verifySeal, writeSeal } from '../../src/store/state-seal.ts';
+import { confirmOpened, verifySeal, writeSeal } from '../../src/store/state-seal.ts';
 import { nodeDisk } from '../../src/wal/node-disk.ts';
 
 function createState(t: Test) {
@@ -34,4 +34,24 @@ t.test('seal: an older table that changes while the state is open is damage', as
   await run();
   await run(() => disk.replace(firstTable, Buffer.from('damaged')));
   await t.rejects(verifySeal(disk, 'state'), /000005\.ldb changed/);
+});
+
+t.test(
+  'seal: a start skips old tables, and reads them after a start that did not open the state',
+  async (t) => {
+    const { disk, run } = createState(t);
+    for (let runs = 0; runs < 3; runs++) await run();
+    await disk.replace(firstTable, Buffer.from('damaged'));
+    t.ok((await verifySeal(disk, 'state', 0)).has('000005.ldb'), 'its checksum is kept for the next seal');
+    await t.rejects(verifySeal(disk, 'state', 0), /000005\.ldb changed/);
+    await confirmOpened(disk, 'state');
+    await t.resolves(verifySeal(disk, 'state', 0));
+  },
+);
+
+t.test('seal: a missing table is damage, also an old one', async (t) => {
+  const { disk, run } = createState(t);
+  for (let runs = 0; runs < 2; runs++) await run();
+  await disk.remove(firstTable);
+  await t.rejects(verifySeal(disk, 'state', 0), /000005\.ldb is missing/);
 });
