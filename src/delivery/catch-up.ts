@@ -14,6 +14,7 @@ import type { StateStore, StreamRecord } from '../store/state-store.ts';
 import { MinHeap } from './min-heap.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
 import { amendmentPushOf, nameOf, type PresentMessage, presentForms, readAttempts } from './present-form.ts';
+import type { SharedTails, StreamEnd } from './shared-tails.ts';
 
 /** Records held at once over all streams; at least one for each. */
 const heldRecords = 512;
@@ -34,6 +35,7 @@ export type Start =
 export interface CatchUpPorts {
   readonly view: DeliveryView;
   readonly store: Pick<StateStore, 'readStream'>;
+  readonly tails?: SharedTails;
   /** Waits a little. Records may reach the store shortly after their events. */
   readonly pause: () => Promise<void>;
 }
@@ -44,12 +46,10 @@ type Item =
   | { readonly kind: 'amendment'; readonly index: number; readonly amendment: Amendment };
 
 /** A stream of records with ascending log indexes. */
-interface Source {
+interface Source extends StreamEnd {
   readonly conversation: ConversationId;
-  readonly stream: string;
   /** Sequence of the first record that retention has not deleted. */
   readonly first: () => number;
-  readonly last: number;
   readonly indexOf: (sequence: number, record: Uint8Array) => number;
   readonly decode: (records: readonly StreamRecord[]) => Promise<readonly Item[]>;
 }
@@ -133,12 +133,13 @@ function positionOf(conversation: ConversationView, start: Start): Position {
   return { kind: 'sequence', sequence: isLobby ? conversation.lastSequence : start.delivered(conversation) };
 }
 
-function messagesOf(ports: CatchUpPorts, { id, lastSequence }: ConversationView): Source {
+function messagesOf(ports: CatchUpPorts, { id, lastSequence, lastIndex }: ConversationView): Source {
   return {
     conversation: id,
     stream: id,
     first: () => ports.view.conversation(id)?.firstSequence ?? 1,
     last: lastSequence,
+    lastIndex,
     indexOf: (sequence, record) => decodeMessage(id, sequence, record).index,
     decode: async (records) => {
       const sent = records.map(({ sequence, record }) => decodeMessage(id, sequence, record));
@@ -164,6 +165,7 @@ function amendmentFeeds({ view }: CatchUpPorts, account: AccountId, after: numbe
       stream: amendmentStream(id),
       first: () => view.retentionOf(id)?.firstRevision ?? 1,
       last: head.lastRevision,
+      lastIndex: head.lastIndex,
       indexOf: (revision, record) => amendmentAt(revision, record).index,
       decode: async (records) =>
         records
@@ -195,14 +197,18 @@ async function fill(ports: CatchUpPorts, feed: Feed, limit: number): Promise<boo
 
 /** Reads records that the view knows. Empty only if the conversation or the records were deleted meanwhile. */
 async function readExisting(
-  { view, store, pause }: CatchUpPorts,
-  { conversation, stream, first }: Source,
+  { view, store, tails, pause }: CatchUpPorts,
+  source: Source,
   from: number,
   to: number,
   limit: number,
 ): Promise<readonly StreamRecord[]> {
+  const { conversation, stream, first } = source;
+  const range = { from, to, limit };
   for (let attempt = 0; attempt < readAttempts; attempt++) {
-    const records = await store.readStream(stream, { from, to, limit });
+    const records = await (attempt === 0 && tails !== undefined
+      ? tails.read(source, range)
+      : store.readStream(stream, range));
     if (records[0]?.sequence === Math.max(from, first())) return records;
     if (view.conversation(conversation) === undefined || first() > to) return [];
     await pause();

@@ -123,6 +123,7 @@ export class Hub {
     assert(applied.index >= this.#index, 'applied entries are reported in log order');
     this.#index = applied.index;
     for (const event of applied.events) {
+      if (event.kind === 'message' && this.#subscribers === 0) continue;
       // End sessions at once, ahead of waiting events.
       if (event.kind === 'session-ended') this.#endSession(event.session);
       else if (event.kind === 'token-ended') this.#endToken(event.token);

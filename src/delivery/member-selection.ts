@@ -18,24 +18,17 @@ export class MemberSelection<Subscriber> {
   }
 
   ofGroup(group: GroupView, admits: (account: AccountId) => boolean): readonly Subscriber[] {
-    if (group.memberCount <= this.#byAccount.size) return this.#collect(filtered(group.members(), admits));
-    const here = filtered(this.#byAccount.keys(), (account) => group.includes(account) && admits(account));
-    return this.#collect(here);
+    if (group.memberCount <= this.#byAccount.size) return this.#collect(group.members(), admits);
+    return this.#collect(this.#byAccount.keys(), (account) => group.includes(account) && admits(account));
   }
 
-  #collect(accounts: Iterable<AccountId>): readonly Subscriber[] {
+  #collect(accounts: Iterable<AccountId>, admits?: (account: AccountId) => boolean): readonly Subscriber[] {
     const found: Subscriber[] = [];
     for (const account of accounts) {
       const subscribers = this.#byAccount.get(account);
-      if (subscribers !== undefined) found.push(...subscribers);
+      if (subscribers === undefined || admits?.(account) === false) continue;
+      for (const subscriber of subscribers) found.push(subscriber);
     }
     return found;
   }
-}
-
-function* filtered(
-  accounts: Iterable<AccountId>,
-  admits: (account: AccountId) => boolean,
-): Iterable<AccountId> {
-  for (const account of accounts) if (admits(account)) yield account;
 }

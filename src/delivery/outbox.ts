@@ -11,10 +11,11 @@ import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, CursorAdvance, DeliveryReceipt } from '../chat/vocabulary/types.ts';
 import type { StateStore } from '../store/state-store.ts';
-import { type CatchUpPorts, readMissed, type Start } from './catch-up.ts';
+import { readMissed, type Start } from './catch-up.ts';
 import type { Hub, Subscriber } from './hub.ts';
 import type { AmendmentPush, DeliveryView, Push, Sink } from './ports.ts';
 import { withoutDeleted } from './present-form.ts';
+import type { SharedTails } from './shared-tails.ts';
 
 /** Live events that may wait behind a full window. Beyond it they are read from the store. */
 export const backlogMessages = 4_096;
@@ -26,6 +27,7 @@ export interface OutboxPorts {
   readonly hub: Hub;
   readonly view: DeliveryView;
   readonly store: Pick<StateStore, 'readStream'>;
+  readonly tails?: SharedTails;
   readonly clock: Clock;
 }
 
@@ -55,7 +57,7 @@ function indexOf(push: Push | AmendmentPush): number {
 
 export class Outbox implements Subscriber {
   readonly account: AccountId;
-  readonly #ports: OutboxPorts & CatchUpPorts;
+  readonly #ports: OutboxPorts;
   readonly #options: OutboxOptions;
   readonly #unsubscribe: () => void;
   /** Everything up to this log index was delivered or does not concern this subscriber. */
@@ -76,8 +78,7 @@ export class Outbox implements Subscriber {
   #wake: (() => void) | null = null;
 
   constructor(ports: OutboxPorts, options: OutboxOptions) {
-    const pause = (): Promise<void> => new Promise((resolve) => ports.clock.after(pauseMs, resolve));
-    this.#ports = { ...ports, pause };
+    this.#ports = ports;
     this.#options = options;
     this.account = options.account;
     if (options.start.kind === 'after') this.#position = options.start.index;
@@ -203,7 +204,7 @@ export class Outbox implements Subscriber {
       this.#backlogAt += 1;
       if (push !== undefined && indexOf(push) > this.#position) this.#deliverWaiting(push);
     }
-    if (this.#waiting() === 0) {
+    if (this.#waiting() === 0 && this.#backlogAt > 0) {
       this.#backlog = [];
       this.#backlogAt = 0;
     }
@@ -225,6 +226,8 @@ export class Outbox implements Subscriber {
 
   /** Each round reads up to the hub's index at its start; newer events wait in the backlog. Repeats until the backlog does not overflow. */
   async #readRounds(start: Start): Promise<void> {
+    const pause = (): Promise<void> => new Promise((resolve) => this.#ports.clock.after(pauseMs, resolve));
+    const ports = { pause, ...this.#ports };
     let from = start;
     do {
       this.#backlog = [];
@@ -234,7 +237,7 @@ export class Outbox implements Subscriber {
       // A login reads all messages in their current form, so it needs no earlier amendments.
       const behind = from.kind === 'after' ? from.index : told;
       const amendedAfter = this.#options.sink.amended === undefined ? null : behind;
-      for await (const push of readMissed(this.#ports, this.account, from, amendedAfter)) {
+      for await (const push of readMissed(ports, this.account, from, amendedAfter)) {
         await this.#waitForWindow();
         if (this.#closed) return;
         this.#deliverWaiting(push);

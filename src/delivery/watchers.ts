@@ -6,12 +6,17 @@ import type { ChatView } from '../chat/vocabulary/view.ts';
 import { MemberSelection } from './member-selection.ts';
 import type { Presence } from './presence.ts';
 
-/** Changes within this time are sent together: a node's restart disconnects thousands. */
+/** Changes within this time are sent together: a node's restart disconnects thousands. At least 1 ms for each watching account. */
 const gatherMs = 250;
+/** Members of larger groups are no contacts of each other. */
+const contactGroupMembers = 250;
 /** Minimum time between two typing notices of an account in a conversation. Clients show one for a little longer. */
 const typingGapMs = 2_000;
 /** Maximum number of remembered typing notices. */
 const largestTyping = 10_000;
+/** Watchers that are notified at once, and the pause after them, in which messages are delivered. */
+const sliceWatchers = 64;
+const slicePauseMs = 20;
 /** Accounts in one notice. */
 const noticeAccounts = 500;
 
@@ -30,6 +35,8 @@ export interface TypingNotice {
 /** A connection that asked for notices. Methods must not throw. */
 export interface Watcher {
   readonly account: AccountId;
+  /** Only the presence of people who share a direct conversation or a small group: everybody's costs the square of their number. */
+  readonly wantsContacts?: boolean;
   /** `forms`: as in `Push`. */
   presence(notice: PresenceNotice, forms: Partial<Record<string, string>>): void;
   typing(notice: TypingNotice, forms: Partial<Record<string, string>>): void;
@@ -38,7 +45,7 @@ export interface Watcher {
 export interface WatchersOptions {
   readonly clock: Clock;
   readonly presence: Presence;
-  readonly view: Pick<ChatView, 'accountById' | 'conversation'>;
+  readonly view: Pick<ChatView, 'accountById' | 'conversation' | 'conversationsOf'>;
 }
 
 export class Watchers {
@@ -48,6 +55,8 @@ export class Watchers {
   readonly #unsubscribe: readonly (() => void)[];
   /** Online accounts as last announced, by name: a deleted account has none when it goes offline. */
   #lastSent: ReadonlyMap<AccountId, string> = new Map();
+  /** `#lastSent` as notices, shared by all who ask for it. */
+  #completeList: readonly SharedNotice[] | null = null;
   #gathering: Timer | null = null;
   /** Time of the last typing notice, by account and conversation, oldest first. */
   readonly #typing = new Map<string, number>();
@@ -63,7 +72,7 @@ export class Watchers {
 
   /** Sends the current list at once. */
   watch(watcher: Watcher): () => void {
-    if (this.#byAccount.size === 0) this.#lastSent = this.#online();
+    if (this.#byAccount.size === 0) this.#refresh();
     const own = this.#byAccount.get(watcher.account) ?? new Set();
     this.#byAccount.set(watcher.account, own.add(watcher));
     this.sendAll(watcher);
@@ -76,9 +85,12 @@ export class Watchers {
 
   /** Sends the list as of the last notice, which the next one continues. */
   sendAll(watcher: Watcher): void {
-    for (const [at, users] of parts([...this.#lastSent.values()], true).entries()) {
-      watcher.presence({ users, complete: at === 0 }, {});
+    if (watcher.wantsContacts === true) {
+      send(watcher, completeList(namesOf(this.#lastSent, this.#contactsOf(watcher.account))));
+      return;
     }
+    this.#completeList ??= completeList([...this.#lastSent.values()]);
+    send(watcher, this.#completeList);
   }
 
   /** The account must be a member of the conversation. */
@@ -102,24 +114,53 @@ export class Watchers {
 
   #changed(): void {
     if (this.#byAccount.size === 0 || this.#gathering !== null) return;
-    this.#gathering = this.#options.clock.after(gatherMs, () => {
+    this.#gathering = this.#options.clock.after(Math.max(gatherMs, this.#byAccount.size), () => {
       this.#gathering = null;
       this.#sendChanges();
     });
   }
 
+  #refresh(): void {
+    this.#lastSent = this.#online();
+    this.#completeList = null;
+  }
+
   #sendChanges(): void {
-    const online = this.#online();
     const before = this.#lastSent;
-    this.#lastSent = online;
-    const cameOnline = [...online].filter(([account]) => !before.has(account)).map(([, name]) => name);
-    const wentOffline = [...before].filter(([account]) => !online.has(account)).map(([, name]) => name);
-    // In this order, because a deleted account's name may be registered again.
-    for (const users of [...parts(wentOffline, false), ...parts(cameOnline, true)]) {
-      if (users.length === 0) continue;
-      const forms = {};
-      for (const watcher of this.#selection.all()) watcher.presence({ users, complete: false }, forms);
+    this.#refresh();
+    const came = new Map([...this.#lastSent].filter(([account]) => !before.has(account)));
+    const went = new Map([...before].filter(([account]) => !this.#lastSent.has(account)));
+    if (came.size + went.size === 0) return;
+    const all = changeList([...went.values()], [...came.values()]);
+    const noticesFor = ({ wantsContacts, account }: Watcher): readonly SharedNotice[] => {
+      if (wantsContacts !== true) return all;
+      const contacts = this.#contactsOf(account);
+      return changeList(namesOf(went, contacts), namesOf(came, contacts));
+    };
+    this.#sendInSlices([...this.#selection.all()], noticesFor);
+  }
+
+  /** Later changes wait until the last slice is sent. */
+  #sendInSlices(watchers: Watcher[], noticesFor: (watcher: Watcher) => readonly SharedNotice[]): void {
+    for (const watcher of watchers.splice(0, sliceWatchers)) {
+      if (this.#byAccount.get(watcher.account)?.has(watcher) === true) send(watcher, noticesFor(watcher));
     }
+    if (watchers.length === 0) return;
+    this.#gathering = this.#options.clock.after(slicePauseMs, () => {
+      this.#gathering = null;
+      this.#sendInSlices(watchers, noticesFor);
+      this.#changed();
+    });
+  }
+
+  #contactsOf(account: AccountId): ReadonlySet<AccountId> {
+    const contacts = new Set([account]);
+    for (const conversation of this.#options.view.conversationsOf(account)) {
+      if (conversation.kind === 'direct') for (const member of conversation.members) contacts.add(member);
+      if (conversation.kind !== 'group' || conversation.memberCount > contactGroupMembers) continue;
+      for (const member of conversation.members()) contacts.add(member);
+    }
+    return contacts;
   }
 
   /** Not sent in large groups or a busy lobby. */
@@ -157,6 +198,30 @@ export class Watchers {
     }
     return online;
   }
+}
+
+interface SharedNotice {
+  readonly notice: PresenceNotice;
+  readonly forms: Partial<Record<string, string>>;
+}
+
+function send(watcher: Watcher, notices: readonly SharedNotice[]): void {
+  for (const { notice, forms } of notices) watcher.presence(notice, forms);
+}
+
+function completeList(online: readonly string[]): readonly SharedNotice[] {
+  return parts(online, true).map((users, at) => ({ notice: { users, complete: at === 0 }, forms: {} }));
+}
+
+/** In this order, because a deleted account's name may be registered again. */
+function changeList(went: readonly string[], came: readonly string[]): readonly SharedNotice[] {
+  return [...parts(went, false), ...parts(came, true)]
+    .filter((users) => users.length > 0)
+    .map((users) => ({ notice: { users, complete: false }, forms: {} }));
+}
+
+function namesOf(names: ReadonlyMap<AccountId, string>, accounts: ReadonlySet<AccountId>): readonly string[] {
+  return [...accounts].map((account) => names.get(account)).filter((name) => name !== undefined);
 }
 
 /** Returns at least one part, possibly empty. */

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
 import { Outbox, stallMs } from '../../src/delivery/outbox.ts';
+import { SharedTails } from '../../src/delivery/shared-tails.ts';
 import type { StateStore } from '../../src/store/state-store.ts';
 import { textOf } from '../chat/support/world.ts';
 import { settle } from '../harness/virtual-clock.ts';
@@ -149,7 +150,7 @@ t.test('outbox: a failed read from the store disconnects the reader instead of l
   const failing: Pick<StateStore, 'readStream'> = { readStream: () => Promise.reject(new Error('damaged')) };
   const cuts: unknown[] = [];
   new Outbox(
-    { ...world.ports, store: failing },
+    { ...world.ports, store: failing, tails: new SharedTails(failing, world.clock) },
     {
       account: world.accounts[0] ?? 0,
       start: { kind: 'after', index: 0 },
@@ -177,7 +178,7 @@ t.test('outbox: delivery waits for records that are staged later than their even
   };
   const pushed: string[] = [];
   new Outbox(
-    { ...world.ports, store: late },
+    { ...world.ports, store: late, tails: new SharedTails(late, world.clock) },
     {
       account: world.accounts[0] ?? 0,
       start: { kind: 'after', index: 0 },
@@ -313,4 +314,18 @@ t.test('outbox: messages taken during a push free the window at once, and the or
   );
   await world.clock.advance(5_000);
   t.same(cuts, []);
+});
+
+t.test('outbox: readers that missed the same messages share one read of the store', async (t) => {
+  const world = new World();
+  const received = async (readers: number) => {
+    world.send(0, 3, 'to the group');
+    world.apply();
+    const all = Array.from({ length: readers }, () => new Reader(world, world.accounts[1] ?? 0));
+    for (const reader of all) reader.open();
+    await world.clock.advance(10);
+    return all.map((reader) => reader.queued);
+  };
+  t.same([await received(3), world.reads], [[1, 1, 1], 1]);
+  t.same([await received(2), world.reads], [[2, 2], 2], 'a newer message is read again');
 });

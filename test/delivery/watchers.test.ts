@@ -126,3 +126,22 @@ t.test('watchers: typing by unknown users or in unknown conversations is not rep
   t.same(watcher.heard, []);
   t.equal(one.presence.malformed, 1, 'a frame with an overlong id is malformed');
 });
+
+t.test('watchers: who asks for contacts learns only of them, also among hundreds of watchers', async (t) => {
+  const { world, clock, one, two, ann, bob, cleo } = pair();
+  world.append(cleo, { kind: 'leave-group', name: 'team' });
+  world.apply();
+  const leaves = [bob, cleo].map((account) => two.presence.connect(account));
+  await clock.advance(300);
+  const watchers = Array.from({ length: 200 }, () => ({ ...listener(ann), wantsContacts: true }));
+  for (const watcher of watchers) one.watchers.watch(watcher);
+  for (const leave of leaves) leave();
+  await clock.advance(260);
+  two.presence.connect(bob);
+  await clock.advance(1_000);
+  world.send(0, 2, 'a direct conversation');
+  world.apply();
+  two.presence.connect(cleo);
+  await clock.advance(1_000);
+  t.same([...new Set(watchers.map(({ heard }) => heard.join()))], ['all +bob,-bob,+bob,+cleo']);
+});

@@ -7,6 +7,7 @@ import type { ChatEvent } from '../../../src/chat/vocabulary/types.ts';
 import { Hub, sliceReaders } from '../../../src/delivery/hub.ts';
 import { Outbox } from '../../../src/delivery/outbox.ts';
 import type { Push, Sink } from '../../../src/delivery/ports.ts';
+import { SharedTails } from '../../../src/delivery/shared-tails.ts';
 import type { AppliedEvents } from '../../../src/replication/ports/engine.ts';
 import type { StateStore } from '../../../src/store/state-store.ts';
 import { textTo } from '../../chat/support/world.ts';
@@ -27,7 +28,9 @@ export class World {
   readonly engine: FakeEngine;
   readonly hub: Hub;
   readonly store: Pick<StateStore, 'readStream'>;
+  readonly #tails: SharedTails;
   readMs = 0;
+  reads = 0;
   /** Applied but not yet published: the view is ahead of the hub, as it is while several entries are applied. */
   readonly #unpublished: AppliedEvents<ChatEvent>[] = [];
   readonly accounts: readonly number[];
@@ -58,10 +61,12 @@ export class World {
     });
     this.store = {
       readStream: async (stream, range) => {
+        this.reads++;
         if (this.readMs > 0) await new Promise<void>((resolve) => this.clock.after(this.readMs, resolve));
         return this.engine.store.readStream(stream, range);
       },
     };
+    this.#tails = new SharedTails(this.store, this.clock);
   }
 
   #subscribeCrowd(): void {
@@ -83,7 +88,13 @@ export class World {
   }
 
   get ports() {
-    return { hub: this.hub, view: this.engine.machine, clock: this.clock, store: this.store };
+    return {
+      hub: this.hub,
+      view: this.engine.machine,
+      clock: this.clock,
+      store: this.store,
+      tails: this.#tails,
+    };
   }
 
   apply(count = Number.POSITIVE_INFINITY): void {
