@@ -278,6 +278,11 @@ export class RawNode {
     };
   }
 
+  /** The known leader, or `NONE`. */
+  get leader(): MemberId {
+    return this.#core.leader;
+  }
+
   /** For tests: overrides the timeout until the next term or role change. */
   get randomizedElectionTicks(): number {
     return this.#core.randomizedElectionTicks;

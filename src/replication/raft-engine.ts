@@ -221,7 +221,8 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     if (format > (this.#replica?.directory.format ?? 1)) {
       return Promise.resolve({ kind: 'refused', code: 'UNAVAILABLE' });
     }
-    this.#activity.note();
+    // While a proposal waits, the node is active, and the messages about it keep it so.
+    if (this.#proposals.waiting === 0) this.#activity.note();
     return this.#proposals.propose(command);
   }
 

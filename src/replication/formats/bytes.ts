@@ -41,8 +41,7 @@ export class ByteWriter {
   /** A non-negative safe integer in 8 bytes. */
   u64(value: number): void {
     const at = this.#reserve(8);
-    putU32(this.#buffer, at, Math.floor(value / TWO_32));
-    putU32(this.#buffer, at + 4, value >>> 0);
+    putU64(this.#buffer, at, value);
   }
 
   raw(bytes: Uint8Array): void {
@@ -91,12 +90,7 @@ export class ByteReader {
   }
 
   u64(): number {
-    const at = this.#take(8);
-    const high = getU32(this.#buffer, at);
-    const low = getU32(this.#buffer, at + 4);
-    const value = high === 0 ? low : high * TWO_32 + low;
-    if (!Number.isSafeInteger(value)) throw new MalformedError('a number is too large');
-    return value;
+    return getU64(this.#buffer, this.#take(8));
   }
 
   block(): Uint8Array {
@@ -117,7 +111,19 @@ export class ByteReader {
   }
 }
 
-function putU32(bytes: Uint8Array, at: number, value: number): void {
+export function putU64(bytes: Uint8Array, at: number, value: number): void {
+  putU32(bytes, at, Math.floor(value / TWO_32));
+  putU32(bytes, at + 4, value >>> 0);
+}
+
+export function getU64(bytes: Uint8Array, at: number): number {
+  const high = getU32(bytes, at);
+  const low = getU32(bytes, at + 4);
+  if (high >= 2 ** 21) throw new MalformedError('a number is too large');
+  return high === 0 ? low : high * TWO_32 + low;
+}
+
+export function putU32(bytes: Uint8Array, at: number, value: number): void {
   if (!(value >= 0 && value < TWO_32)) throw new RangeError(`${value} does not fit into 32 bits`);
   bytes[at] = value >>> 24;
   bytes[at + 1] = value >>> 16;
@@ -125,8 +131,7 @@ function putU32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value;
 }
 
-function getU32(bytes: Uint8Array, at: number): number {
-  let value = 0;
-  for (let offset = 0; offset < 4; offset++) value = (value << 8) | (bytes[at + offset] ?? 0);
-  return value >>> 0;
+export function getU32(bytes: Uint8Array, at: number): number {
+  const high = ((bytes[at] as number) << 8) | (bytes[at + 1] as number);
+  return ((high << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number)) >>> 0;
 }

@@ -12,10 +12,11 @@
 import { assert } from '../../base/assert.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { EntryTime } from '../ports/state-machine.ts';
-import { ByteReader, ByteWriter } from './bytes.ts';
+import { getU32, getU64, putU32, putU64 } from './bytes.ts';
 
 const VERSION = 1;
 const ENVELOPE_BYTES = 37;
+const offsetOf = { member: 1, bootId: 9, counter: 13, wallMs: 21, clusterMs: 29 } as const;
 
 /** Identifies a proposal. */
 export interface ProposalTag {
@@ -32,42 +33,36 @@ export interface Envelope {
 }
 
 export function encodeEnvelope(tag: ProposalTag, time: EntryTime, command: Uint8Array): Uint8Array {
-  const writer = new ByteWriter(ENVELOPE_BYTES + command.length);
-  writer.u8(VERSION);
-  writer.u64(tag.member);
-  writer.u32(tag.bootId);
-  writer.u64(tag.counter);
-  writer.u64(time.wallMs);
-  writer.u64(time.clusterMs);
-  writer.raw(command);
-  return writer.finish();
+  const data = Buffer.allocUnsafe(ENVELOPE_BYTES + command.length);
+  data[0] = VERSION;
+  putU64(data, offsetOf.member, tag.member);
+  putU32(data, offsetOf.bootId, tag.bootId);
+  putU64(data, offsetOf.counter, tag.counter);
+  putU64(data, offsetOf.wallMs, time.wallMs);
+  putU64(data, offsetOf.clusterMs, time.clusterMs);
+  data.set(command, ENVELOPE_BYTES);
+  return data;
 }
 
 /** Decodes data from the log, whose checksums were verified. */
 export function decodeEnvelope(data: Uint8Array): Envelope {
-  const reader = readerOf(data);
-  const tag = { member: reader.u64(), bootId: reader.u32(), counter: reader.u64() };
-  const time = { wallMs: reader.u64(), clusterMs: reader.u64() };
+  const time = decodeTime(data);
+  const tag = {
+    member: getU64(data, offsetOf.member),
+    bootId: getU32(data, offsetOf.bootId),
+    counter: getU64(data, offsetOf.counter),
+  };
   return { tag, time, command: data.subarray(ENVELOPE_BYTES) };
 }
 
 export function decodeTime(data: Uint8Array): EntryTime {
-  const reader = readerOf(data);
-  reader.u64();
-  reader.u32();
-  reader.u64();
-  return { wallMs: reader.u64(), clusterMs: reader.u64() };
-}
-
-function readerOf(data: Uint8Array): ByteReader {
   assert(data.length >= ENVELOPE_BYTES, 'an entry with data has a whole envelope');
-  const reader = new ByteReader(data);
-  const version = reader.u8();
+  const version = data[0];
   if (version !== VERSION) {
     throw new CodedError(
       'DATA_NEWER',
       `The log holds an entry of version ${version}, which this program does not know: run the newer version.`,
     );
   }
-  return reader;
+  return { wallMs: getU64(data, offsetOf.wallMs), clusterMs: getU64(data, offsetOf.clusterMs) };
 }

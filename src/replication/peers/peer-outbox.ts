@@ -1,7 +1,9 @@
-import { type MemberId, type Message, type MessageType, NONE } from '../../raft/index.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
+import { type MemberId, type Message, type MessageType, makeMessage, NONE } from '../../raft/index.ts';
 import { isWireType, messageSize } from '../formats/message-codec.ts';
 import { encodeFrame, FRAME_TARGET_BYTES } from '../formats/peer-frames.ts';
 import type { Lane, PeerTransport } from '../ports/peer-transport.ts';
+import type { FastestQuorum } from './fastest-quorum.ts';
 import type { Links } from './links.ts';
 
 /** Small and urgent messages, which must not queue behind appends. */
@@ -21,6 +23,8 @@ const controlTypes: ReadonlySet<MessageType> = new Set<MessageType>([
 export interface PeerOutboxOptions {
   readonly transport: PeerTransport;
   readonly links: Links;
+  readonly clock: Pick<Clock, 'after'>;
+  readonly quorum: Pick<FastestQuorum, 'isSpare'>;
   /** Called for each message that could not be sent. */
   readonly lost: (message: Message) => void;
   /** Runs an action once, soon. */
@@ -29,10 +33,12 @@ export interface PeerOutboxOptions {
   readonly hasReaders: (node: number) => boolean;
 }
 
-/** When a batch is sent: at the end of this run, after the responses of this run, or with the next tick. */
-const NOW = 2;
-const SOON = 1;
+/** When a batch is sent: at the end of this run, after the responses of this run, within `SPARE_DELAY_MS`, or with the next tick. */
+const NOW = 3;
+const SOON = 2;
+const DELAYED = 1;
 const WITH_TICK = 0;
+const SPARE_DELAY_MS = 5;
 
 interface Batch {
   messages: Message[];
@@ -57,6 +63,9 @@ interface Peer extends Record<Lane, Batch> {
  * this process its CPU core. If no client of the peer waits for the commit, it is sent with the next frame or tick. A later append at the
  * same position replaces it.
  *
+ * A spare follower without readers gets its entries a little later, joined to one append, which saves it and the leader most writes. If a
+ * faster follower stalls, one commit is late by that delay, and the two change places.
+ *
  * A repeated acknowledgement also waits for the next frame or tick. It is still sent, because a probing leader needs it.
  */
 export class PeerOutbox {
@@ -66,17 +75,22 @@ export class PeerOutbox {
   readonly #hasReaders: (node: number) => boolean;
   readonly #peers = new Map<MemberId, Peer>();
   readonly #defer: (action: () => void) => void;
+  readonly #clock: PeerOutboxOptions['clock'];
+  readonly #quorum: PeerOutboxOptions['quorum'];
+  #delay: Timer | null = null;
   #isScheduled = false;
   #stopped = false;
   /** The last acknowledgement that was sent. */
   #acknowledged = { to: NONE, term: 0, index: 0 };
 
-  constructor({ transport, links, lost, defer, hasReaders }: PeerOutboxOptions) {
+  constructor({ transport, links, lost, defer, hasReaders, clock, quorum }: PeerOutboxOptions) {
     this.#transport = transport;
     this.#links = links;
     this.#lost = lost;
     this.#hasReaders = hasReaders;
     this.#defer = defer;
+    this.#clock = clock;
+    this.#quorum = quorum;
   }
 
   add(messages: readonly Message[]): void {
@@ -108,11 +122,10 @@ export class PeerOutbox {
     const lane: Lane = controlTypes.has(type) ? 'control' : 'bulk';
     const batch = peer[lane];
     const urgency = type === 'MsgApp' ? this.#urgencyOfAppend(message, peer) : this.#urgencyOf(message);
-    if (type === 'MsgApp') removeReplaced(batch, message);
     if (type === 'MsgReadIndexResp') this.expectCommit(to, message.index);
     const size = messageSize(message);
     if (batch.bytes + size > FRAME_TARGET_BYTES) this.#send(to, lane, batch);
-    batch.messages.push(message);
+    if (!joinAppend(batch.messages, message)) batch.messages.push(message);
     batch.bytes += size;
     batch.urgency = Math.max(batch.urgency, urgency);
   }
@@ -123,15 +136,15 @@ export class PeerOutbox {
 
   #urgencyOfAppend({ to, term, index, entries, commit }: Message, peer: Peer): number {
     const isAwaited = peer.awaited > peer.commit;
-    // Otherwise an empty append probes the peer's log.
-    const announcesCommit = entries.length === 0 && term === peer.term && index === peer.index;
+    // Otherwise the append probes or repairs the peer's log.
+    const continues = term === peer.term && index === peer.index;
     peer.commit = term === peer.term ? Math.max(peer.commit, commit) : commit;
     peer.term = term;
     peer.index = index + entries.length;
-    if (entries.length > 0) return NOW;
-    if (!announcesCommit || isAwaited) return SOON;
     const node = this.#links.nodeOf(to);
-    return node === null || this.#hasReaders(node) ? SOON : WITH_TICK;
+    const mayWait = continues && !isAwaited && node !== null && !this.#hasReaders(node);
+    if (entries.length === 0) return mayWait ? WITH_TICK : SOON;
+    return mayWait && this.#quorum.isSpare(to) ? DELAYED : NOW;
   }
 
   #isRepeated({ type, reject, to, term, index }: Message): boolean {
@@ -145,7 +158,21 @@ export class PeerOutbox {
   /** Sends urgent batches, and schedules the less urgent ones. */
   flush(): void {
     this.#flush(NOW);
-    if (this.#isScheduled || ![...this.#peers.values()].some(({ bulk }) => bulk.urgency === SOON)) return;
+    for (const { bulk } of this.#peers.values()) {
+      if (bulk.urgency === SOON) this.#flushSoon();
+      else if (bulk.urgency === DELAYED) this.#flushLater();
+    }
+  }
+
+  #flushLater(): void {
+    this.#delay ??= this.#clock.after(SPARE_DELAY_MS, () => {
+      this.#delay = null;
+      this.#flush(DELAYED);
+    });
+  }
+
+  #flushSoon(): void {
+    if (this.#isScheduled) return;
     this.#isScheduled = true;
     // Responses reach their sockets with the next deferred action, so wait for the one after it.
     this.#defer(() =>
@@ -163,6 +190,7 @@ export class PeerOutbox {
 
   stop(): void {
     this.#stopped = true;
+    this.#delay?.cancel();
   }
 
   #flush(urgency: number): void {
@@ -190,11 +218,20 @@ function emptyBatch(): Batch {
   return { messages: [], bytes: 0, urgency: WITH_TICK };
 }
 
-/** The next append at the same position replaces an append without entries. */
-function removeReplaced(batch: Batch, { term, index }: Message): void {
-  const last = batch.messages.at(-1);
-  if (last?.type !== 'MsgApp' || last.entries.length > 0 || last.term !== term || last.index !== index)
-    return;
-  batch.messages.pop();
-  batch.bytes -= messageSize(last);
+/** Extends the last message if both are appends and `next` begins where it ends. */
+function joinAppend(messages: Message[], next: Message): boolean {
+  const last = messages.at(-1);
+  if (last?.type !== 'MsgApp' || next.type !== 'MsgApp' || last.term !== next.term) return false;
+  const { to, from, term, index, logTerm, entries } = last;
+  if (next.index !== index + entries.length) return false;
+  messages[messages.length - 1] =
+    entries.length === 0
+      ? next
+      : makeMessage('MsgApp', to, from, term, {
+          index,
+          logTerm,
+          entries: entries.concat(next.entries),
+          commit: next.commit,
+        });
+  return true;
 }

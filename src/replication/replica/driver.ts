@@ -139,6 +139,10 @@ export class Driver {
     return this.#node.basicStatus();
   }
 
+  get leader(): MemberId {
+    return this.#node.leader;
+  }
+
   fullStatus(): RaftStatus {
     return this.#node.status();
   }

@@ -4,8 +4,7 @@ import { type MemberId, type Message, NONE } from '../../raft/index.ts';
 import type { Driver, EngineTimings } from './driver.ts';
 
 const FIRST_DELAY_MS = 15;
-/** After the loss of a leader, the first voter waits for the others to notice it, and each further one for the voter before it. */
-const NOTICE_MS = 2;
+/** After the loss of a leader, each voter waits this long for the one before it. */
 const RANK_MS = 15;
 const STEP_MIN_MS = 20;
 const STEP_SPREAD_MS = 40;
@@ -40,6 +39,8 @@ export class ElectionHints {
   /** The last known leader, and the ticks since it was heard. */
   #leader: MemberId = NONE;
   #silentTicks = 0;
+  /** Another voter missed the leader before this one did, so the core has ignored its pre-vote. */
+  #wasAskedFirst = false;
   #stopped = false;
 
   constructor(options: ElectionHintsOptions) {
@@ -65,7 +66,9 @@ export class ElectionHints {
 
   /** To be called for each message of a peer. */
   heard(member: MemberId): void {
-    if (member === this.#leader) this.#silentTicks = 0;
+    if (member !== this.#leader) return;
+    this.#silentTicks = 0;
+    this.#wasAskedFirst = false;
   }
 
   /** To be called for each message that the core has taken. */
@@ -76,6 +79,7 @@ export class ElectionHints {
       this.#isVoteSplit = true;
       this.#after(SPLIT_MIN_MS + random.below(SPLIT_SPREAD_MS + 1));
     }
+    if (type === 'MsgPreVote') this.#wasAskedFirst = true;
     if ((type !== 'MsgVote' && type !== 'MsgPreVote') || this.#timer === null) return;
     const { role, lastIndex, lastTerm } = driver.status();
     if (role === 'candidate') return;
@@ -102,7 +106,7 @@ export class ElectionHints {
     const { self, driver, voters } = this.#options;
     driver.forgetLeader();
     const rank = voters().filter((id) => id < self && id !== leader).length;
-    this.#begin(NOTICE_MS + rank * RANK_MS);
+    this.#begin(this.#wasAskedFirst ? 0 : rank * RANK_MS);
   }
 
   #begin(delayMs: number): void {

@@ -119,6 +119,8 @@ export class PackedLog {
 
   /** Searches from the end, where nearly all reads are. A log has a few hundred runs. */
   #runOf(index: number): Run {
+    const last = this.#runs.at(-1);
+    if (last !== undefined && last.first <= index) return last;
     const run = this.#runs.findLast(({ first }) => first <= index);
     assert(run !== undefined, 'every entry is in a run');
     return run;

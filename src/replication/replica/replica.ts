@@ -25,6 +25,7 @@ import {
   votersOf,
 } from '../formats/members.ts';
 import { defaultFormats, type EngineFormats } from '../formats/versions.ts';
+import { FastestQuorum } from '../peers/fastest-quorum.ts';
 import type { Links } from '../peers/links.ts';
 import { PeerOutbox } from '../peers/peer-outbox.ts';
 import type { PeerIdentity, PeerTransport } from '../ports/peer-transport.ts';
@@ -82,6 +83,7 @@ export class Replica<Result, Event> {
   readonly #driver: Driver;
   readonly #applier: Applier<Result, Event>;
   readonly #outbox: PeerOutbox;
+  readonly #quorum = new FastestQuorum(() => this.directory.conf);
   readonly #hints: ElectionHints;
   readonly #stamps: ClockStamps;
   readonly #compaction: Compaction;
@@ -100,6 +102,8 @@ export class Replica<Result, Event> {
     this.#outbox = new PeerOutbox({
       transport,
       links,
+      clock: { after: (delayMs, action) => clock.after(delayMs, () => this.#guard(action)) },
+      quorum: this.#quorum,
       lost: (message) => this.#lost(message),
       defer: (action) => options.defer(() => this.#guard(action)),
       hasReaders: options.hasReaders ?? (() => true),
@@ -195,7 +199,7 @@ export class Replica<Result, Event> {
   }
 
   get leader(): MemberId {
-    return this.#driver.status().leader;
+    return this.#driver.leader;
   }
 
   get directory(): Directory {
@@ -223,14 +227,15 @@ export class Replica<Result, Event> {
     const needsSpace = message.entries.length > 0 || message.snapshot !== null;
     if (needsSpace && !this.#options.diskSpace.acceptsEntries) return true;
     // A snapshot that this node does not need goes to the core, which tells the leader so.
-    const isNews = (message.snapshot?.meta.index ?? 0) > this.#driver.status().commit;
-    if (message.type === 'MsgSnap' && isNews) {
+    if (message.type === 'MsgSnap' && (message.snapshot?.meta.index ?? 0) > this.#driver.status().commit) {
       this.#receiver.announced(message, from.node);
       return true;
     }
     const taken = this.#driver.step(message);
     if (message.entries.length > 0) this.#stamps.observeEntries(message.entries, this.#driver.status());
     if (taken) this.#hints.observe(message);
+    if (message.type === 'MsgAppResp' && !message.reject)
+      this.#quorum.acknowledged(message.from, message.index);
     return taken;
   }
 
@@ -299,6 +304,7 @@ export class Replica<Result, Event> {
 
   linkDown(member: MemberId): void {
     this.#lastReceivedMs.delete(member);
+    this.#quorum.reset();
     this.#driver.reportUnreachable(member);
     this.sender.linkDown(member);
     this.#hints.linkDown(member);
@@ -328,6 +334,7 @@ export class Replica<Result, Event> {
       .find((peer) => peer.id !== identity.incarnation && isEligible(peer));
     if (successor === undefined) return null;
     this.#driver.transferLeader(successor.id);
+    this.#outbox.flushAll();
     return successor.id;
   }
 
@@ -355,6 +362,7 @@ export class Replica<Result, Event> {
       this.directory.members.find(({ incarnation }) => incarnation === state.leader)?.node ?? null;
     logger.info({ role: state.role, term, leader }, 'role');
     if (state.leader !== NONE) this.#hints.leaderElected(state.leader);
+    this.#quorum.reset();
     this.#ports.leadershipChanged();
   }
 

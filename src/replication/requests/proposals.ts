@@ -4,6 +4,7 @@ import type { ProposalTag } from '../formats/envelope.ts';
 import { type ForwardedProposal, FRAME_TARGET_BYTES } from '../formats/peer-frames.ts';
 import type { Outcome, RefusalCode } from '../ports/engine.ts';
 import type { AppliedProposal } from '../replica/applier.ts';
+import { GroupCommit } from './group-commit.ts';
 import { type Waiter, Waiters } from './waiters.ts';
 
 /** Where proposals go: to this node's log, or to the leader. */
@@ -39,6 +40,7 @@ export interface ProposalsOptions {
 export class Proposals<Result> {
   readonly #options: ProposalsOptions;
   readonly #waiters = new Waiters<Result>();
+  readonly #groupCommit: GroupCommit;
   /** In order of their calls. May contain proposals that are done. */
   #unsent: Waiter<Result>[] = [];
   #counter = 0;
@@ -50,6 +52,7 @@ export class Proposals<Result> {
 
   constructor(options: ProposalsOptions) {
     this.#options = options;
+    this.#groupCommit = new GroupCommit(options.clock, options.wake);
   }
 
   get waiting(): number {
@@ -85,6 +88,8 @@ export class Proposals<Result> {
       if (!this.#repeat(route)) return;
       this.#relinked.delete(route.node);
     }
+    if (this.#unsent.length === 0 || !this.#groupCommit.isDue(this.#unsent.length, this.#waiters.count))
+      return;
     while (this.#unsent.length > 0) {
       const batch = this.#nextBatch();
       if (batch.length > 0 && !this.#send(batch, route)) {
@@ -116,7 +121,8 @@ export class Proposals<Result> {
     // Reuse counters only if they were never sent.
     if (isSent || route.kind === 'own') this.#counter += batch.length;
     if (!isSent) return false;
-    for (const [i, waiter] of batch.entries()) this.#waiters.markSent(waiter, first + i, route.term);
+    let counter = first;
+    for (const waiter of batch) this.#waiters.markSent(waiter, counter++, route.term);
     return true;
   }
 
@@ -155,6 +161,7 @@ export class Proposals<Result> {
 
   /** Retries at once: the new leader may accept what the old one refused. */
   leaderChanged(): void {
+    this.#groupCommit.release();
     this.#retry?.cancel();
     this.#retry = null;
     this.#options.wake();
@@ -200,7 +207,7 @@ export class Proposals<Result> {
 
   /** Proposals of earlier terms that are not applied by now never will be. */
   #reproposeLost(term: number): void {
-    const lost = [...this.#waiters.sent()].filter(({ sentTerm }) => sentTerm < term);
+    const lost = this.#waiters.sent().filter(({ sentTerm }) => sentTerm < term);
     if (lost.length === 0) return;
     for (const waiter of lost) this.#waiters.markUnsent(waiter);
     this.#unsent = [...lost, ...this.#unsent];
@@ -209,7 +216,7 @@ export class Proposals<Result> {
 
   /** A snapshot that ends in `term` replaced the state: proposals up to that term may be part of it. */
   snapshotInstalled(term: number): void {
-    for (const waiter of [...this.#waiters.sent()]) {
+    for (const waiter of this.#waiters.sent()) {
       if (waiter.sentTerm <= term) this.#waiters.resolve(waiter, { kind: 'unknown' });
     }
   }
@@ -223,6 +230,7 @@ export class Proposals<Result> {
 
   /** Refuses new proposals and ends the waiting ones. */
   close(): void {
+    this.#groupCommit.release();
     this.#closed = true;
     this.#retry?.cancel();
     for (let first = this.#waiters.first; first !== null; first = this.#waiters.first) this.#end(first);

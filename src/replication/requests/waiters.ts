@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.ts';
-import { TurnoverMap } from '../../base/turnover-map.ts';
+import { SequenceMap } from '../../base/sequence-map.ts';
 import type { Outcome } from '../ports/engine.ts';
 
 const NO_COMMAND = new Uint8Array(0);
@@ -27,7 +27,7 @@ export interface Waiter<Result> {
 
 /** The waiting proposals of this node, oldest first, with constant-time access by counter and constant-time removal. */
 export class Waiters<Result> {
-  readonly #byCounter = new TurnoverMap<number, Waiter<Result>>();
+  readonly #byCounter = new SequenceMap<Waiter<Result>>();
   #first: Waiter<Result> | null = null;
   #last: Waiter<Result> | null = null;
   #count = 0;
@@ -87,13 +87,13 @@ export class Waiters<Result> {
   }
 
   /** In sending order. */
-  sent(): IterableIterator<Waiter<Result>> {
+  sent(): readonly Waiter<Result>[] {
     return this.#byCounter.values();
   }
 
   resolve(waiter: Waiter<Result>, outcome: Outcome<Result>): void {
     if (waiter.state === 'done') return;
-    this.#byCounter.delete(waiter.counter);
+    if (waiter.state === 'sent') this.#byCounter.delete(waiter.counter);
     waiter.state = 'done';
     const { before, after } = waiter;
     if (before === null) this.#first = after;

@@ -2,6 +2,7 @@ import t, { type Test } from 'tap';
 import { defaultSettings } from '../../../src/base/config.ts';
 import { makeMessage } from '../../../src/raft/index.ts';
 import { decodeFrame } from '../../../src/replication/formats/peer-frames.ts';
+import { FastestQuorum } from '../../../src/replication/peers/fastest-quorum.ts';
 import { Links } from '../../../src/replication/peers/links.ts';
 import { PeerOutbox } from '../../../src/replication/peers/peer-outbox.ts';
 import { MemoryNetwork, MemoryTransport } from '../../harness/memory-network.ts';
@@ -21,12 +22,23 @@ function createOutbox(t: Test, hasReaders: (node: number) => boolean = () => tru
   };
   const links = new Links();
   for (const node of [2, 3]) links.up({ node, incarnation: 10 + node });
+  const clock = new VirtualClock();
+  const conf = {
+    voters: [11, 12, 13],
+    votersOutgoing: [] as number[],
+    learners: [],
+    learnersNext: [],
+    autoLeave: false,
+  };
+  const quorum = new FastestQuorum(() => conf);
   const outbox = new PeerOutbox({
     transport,
     links,
     lost: () => t.fail('no message may be dropped'),
     defer: (action) => turns.push(action),
     hasReaders,
+    clock,
+    quorum,
   });
   const taken = (): readonly string[] => sent.splice(0);
   const flushed = (): readonly string[] => {
@@ -37,7 +49,7 @@ function createOutbox(t: Test, hasReaders: (node: number) => boolean = () => tru
     for (const action of turns.splice(0)) action();
     return taken();
   };
-  return { outbox, flushed, turn, taken };
+  return { outbox, flushed, turn, taken, clock, quorum, conf };
 }
 
 t.test('outbox: delays a repeated acknowledgement until the next frame or tick', (t) => {
@@ -121,7 +133,7 @@ t.test('outbox: a node without readers gets the commit index with the next entri
   );
   append(12, 9, 9, 1);
   append(12, 10, 10, 0);
-  t.same(flushed(), ['2 bulk MsgApp 9, MsgApp 10'], 'sent in one frame with earlier entries');
+  t.same(flushed(), ['2 bulk MsgApp 9'], 'joined with earlier entries');
   append(12, 10, 10, 0, 2);
   t.same(
     [...flushed(), ...turn(), ...turn()],
@@ -220,3 +232,43 @@ t.test('outbox: sequential proposals cost one frame to each follower without rea
   t.ok(out >= 2 * proposals && out < 3 * proposals, `${out} frames sent, including those of the ticks`);
   t.ok(back < 3 * proposals, `${back} frames received`);
 });
+
+t.test(
+  'outbox: a spare follower gets its entries later, and replaces a faster one that stalls',
+  async (t) => {
+    const withReaders = new Set<number>();
+    const { outbox, flushed, taken, clock, quorum, conf } = createOutbox(t, (node) => withReaders.has(node));
+    let index = 0;
+    const append = () => {
+      const entries = [{ term: 1, index: index + 1, type: 'normal', data: Uint8Array.of(1) } as const];
+      outbox.add([12, 13].map((to) => makeMessage('MsgApp', to, 11, 1, { index, entries })));
+      index++;
+      return flushed().map((frame) => Number.parseInt(frame, 10));
+    };
+    t.same(
+      [append(), append()],
+      [
+        [2, 3],
+        [2, 3],
+      ],
+      'nobody is known to be faster',
+    );
+    quorum.acknowledged(12, 2);
+    quorum.acknowledged(13, 2);
+    t.same([append(), append()], [[2], [2]]);
+    await clock.advance(10);
+    t.same(taken(), ['3 bulk MsgApp 2'], 'one append');
+    quorum.acknowledged(13, 4);
+    quorum.acknowledged(12, 4);
+    t.same(append(), [3]);
+    withReaders.add(2);
+    t.same(append(), [2, 3], 'readers do not wait');
+    withReaders.clear();
+    conf.voters = [11, 12];
+    t.same(append(), [2, 3], 'a faster learner replaces no voter');
+    conf.voters = [11, 12, 13, 14];
+    t.same(append(), [2, 3], 'four voters need two followers');
+    Object.assign(conf, { voters: [11, 12, 13], votersOutgoing: [11, 12] });
+    t.same(append(), [2, 3], 'joint consensus');
+  },
+);

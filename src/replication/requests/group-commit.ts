@@ -1,0 +1,51 @@
+import type { Clock, Timer } from '../../base/clock.ts';
+
+/** With fewer unanswered proposals, none waits for another. */
+const BUSY_PROPOSALS = 8;
+/** A round of writes and frames costs as much as a few dozen messages. Larger batches save little, and overlap less. */
+const FULL_BATCH = 128;
+const MAX_DELAY_MS = 4;
+/** After a longer pause, the last batch says nothing about the next. */
+const RECENT_MS = 25;
+
+/**
+ * Decides when a busy node sends its proposals: once it has as many as were unanswered at a time since the last batch, because callers who
+ * were answered come back, or after `MAX_DELAY_MS`. Otherwise they would stay in small groups, each with a round of its own.
+ */
+export class GroupCommit {
+  readonly #clock: Clock;
+  readonly #wake: () => void;
+  #expected = 0;
+  #sentMs = Number.NEGATIVE_INFINITY;
+  #timer: Timer | null = null;
+
+  constructor(clock: Clock, wake: () => void) {
+    this.#clock = clock;
+    this.#wake = wake;
+  }
+
+  /** Whether to send the `unsent` ones of all `unanswered` proposals now. If not, `wake` is called in time. */
+  isDue(unsent: number, unanswered: number): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    this.#expected = Math.max(this.#expected, unanswered);
+    const isBusy = this.#expected >= BUSY_PROPOSALS && nowMs - this.#sentMs < RECENT_MS;
+    if (isBusy && unsent < Math.min(FULL_BATCH, this.#expected)) {
+      this.#timer ??= this.#clock.after(MAX_DELAY_MS, () => {
+        this.release();
+        this.#wake();
+      });
+      return false;
+    }
+    this.release();
+    this.#expected = unanswered;
+    this.#sentMs = nowMs;
+    return true;
+  }
+
+  /** The next batch does not wait. */
+  release(): void {
+    this.#timer?.cancel();
+    this.#timer = null;
+    this.#sentMs = Number.NEGATIVE_INFINITY;
+  }
+}
