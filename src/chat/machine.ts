@@ -9,11 +9,13 @@ import { removeAccount } from './commands/accounts/delete-account.ts';
 import { EntryContext, reject, type Tables } from './commands/context.ts';
 import { type Asked, decodeProposal, type Proposal } from './commands/proposal-codec.ts';
 import { type Command, identityOf, run } from './commands/registry.ts';
+import { decodeSessionText, type SessionText } from './commands/session-text.ts';
 import { endToken } from './commands/tokens/revoke-token.ts';
 import { directConversationId } from './conversations/conversations.ts';
 import { RowLoader } from './row-loader.ts';
 import type { PasswordReset, Tombstone } from './rows/account-rows.ts';
 import { ChangeSet } from './rows/changes.ts';
+import type { RequestIdentity } from './sessions/exactly-once.ts';
 import { admit, admitAsked, admitKey } from './sessions/exactly-once.ts';
 import { createTables, restoreTables, type TableBounds } from './tables.ts';
 import type { ActionRecord } from './vocabulary/administration-types.ts';
@@ -106,6 +108,8 @@ export class ChatMachine implements ChatView {
     }
     this.#tables.files.expire(entry.clusterMs);
     this.#tables.keyedAnswers.expire(entry.clusterMs);
+    const text = decodeSessionText(command);
+    if (text !== null) return { result: this.#executeText(entry, text, events), events };
     const proposal = decodeProposal(command);
     const result = proposal === null ? reject('BAD_REQUEST') : this.#execute(entry, proposal, events);
     return { result, events };
@@ -321,13 +325,27 @@ export class ChatMachine implements ChatView {
   #execute(entry: EntryMetadata, proposal: Proposal, events: ChatEvent[]): Result {
     const { numbering, actor, command } = proposal;
     if (command.kind === 'asked') return this.#executeAsked(entry, actor, command, events);
-    if (numbering !== null) return this.#executeOnce(entry, numbering, command, events);
+    if (numbering !== null) return this.#executeOnce(entry, numbering, command, identityOf(command), events);
     return run(new EntryContext(entry, this.#tables, null, actor, events), command);
   }
 
-  #executeOnce(entry: EntryMetadata, numbering: Numbering, command: Command, events: ChatEvent[]): Result {
+  #executeText(entry: EntryMetadata, text: SessionText, events: ChatEvent[]): Result {
+    const { boundIndex, sequence, lowest, fingerprint, command } = text;
+    const session = this.#tables.sessions.byBoundIndex(boundIndex);
+    if (session === undefined) return reject('SESSION_EXPIRED');
+    const numbering = { session: session.id, secretHash: session.secretHash, sequence, lowest };
+    return this.#executeOnce(entry, numbering, command, { fingerprint, opensSession: false }, events);
+  }
+
+  #executeOnce(
+    entry: EntryMetadata,
+    numbering: Numbering,
+    command: Command,
+    identity: RequestIdentity,
+    events: ChatEvent[],
+  ): Result {
     const { sessions } = this.#tables;
-    const admission = admit(sessions, numbering, identityOf(command), entry);
+    const admission = admit(sessions, numbering, identity, entry);
     if (admission.kind === 'answer') return admission.result;
     const { session, fingerprint } = admission;
     // Use the session's account: the gateway's actor may predate a login that was still in flight.

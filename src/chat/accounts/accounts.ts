@@ -1,6 +1,7 @@
 /** Accounts by id, name and e-mail address (ignoring case), and sorted by name. */
 import { assert } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
+import { firstAbove } from '../../base/sorted.ts';
 import { isGlob, matchesGlob } from '../names/glob.ts';
 import { foldName, isName } from '../names/names.ts';
 import { skeletonOf } from '../names/skeleton.ts';
@@ -11,16 +12,16 @@ import type { Account, AccountId } from '../vocabulary/types.ts';
 
 class AccountRow implements Row {
   account: Account;
-  readonly key: string;
   readonly folded: string;
-  readonly skeleton: string;
   noted = false;
 
   constructor(account: Account) {
     this.account = account;
-    this.key = rowPrefix.account + account.id;
     this.folded = foldName(account.name);
-    this.skeleton = skeletonOf(account.name);
+  }
+
+  get key(): string {
+    return rowPrefix.account + this.account.id;
   }
 
   encode(): Uint8Array {
@@ -33,8 +34,8 @@ export class Accounts {
   readonly #byId = new Map<AccountId, AccountRow>();
   readonly #byFoldedName = new Map<string, AccountRow>();
   readonly #byFoldedEmail = new Map<string, AccountRow>();
-  /** Counts the names of each appearance: ASCII ones and others. */
-  readonly #appearances = new Map<string, { plain: number; other: number }>();
+  /** Counts the names of each appearance: ASCII ones and others. Null until a name is not ASCII. */
+  #appearances: Map<string, { plain: number; other: number }> | null = null;
   /** Sorted. Parallel to `#inOrder`. */
   readonly #foldedNames: string[] = [];
   readonly #inOrder: Account[] = [];
@@ -65,7 +66,8 @@ export class Accounts {
 
   /** Whether the name looks like an existing one. ASCII names never conflict with each other: `bob1` and `bobl` may both exist. */
   isConfusable(name: string): boolean {
-    const alike = this.#appearances.get(skeletonOf(name));
+    this.#prepareFor(name);
+    const alike = this.#appearances?.get(skeletonOf(name));
     if (alike === undefined) return false;
     return alike.other > 0 || (alike.plain > 0 && !isName(name));
   }
@@ -137,13 +139,14 @@ export class Accounts {
     this.#byId.clear();
     this.#byFoldedName.clear();
     this.#byFoldedEmail.clear();
-    this.#appearances.clear();
+    this.#appearances = null;
     this.#byUuid = null;
     this.#foldedNames.length = 0;
     this.#inOrder.length = 0;
   }
 
   #index(account: Account): AccountRow {
+    this.#prepareFor(account.name);
     const row = new AccountRow(account);
     this.#byId.set(account.id, row);
     this.#byFoldedName.set(row.folded, row);
@@ -153,7 +156,15 @@ export class Accounts {
     return row;
   }
 
-  #countAppearance({ skeleton, account }: AccountRow, by: 1 | -1): void {
+  #prepareFor(name: string): void {
+    if (this.#appearances !== null || isName(name)) return;
+    this.#appearances = new Map();
+    for (const row of this.#byId.values()) this.#countAppearance(row, 1);
+  }
+
+  #countAppearance({ account }: AccountRow, by: 1 | -1): void {
+    if (this.#appearances === null) return;
+    const skeleton = skeletonOf(account.name);
     const alike = this.#appearances.get(skeleton) ?? { plain: 0, other: 0 };
     if (isName(account.name)) alike.plain += by;
     else alike.other += by;
@@ -161,15 +172,8 @@ export class Accounts {
     else this.#appearances.delete(skeleton);
   }
 
-  /** Binary search for the first name that is not below `folded`. */
+  /** Of the first name that is not below `folded`. */
   #positionOf(folded: string): number {
-    let from = 0;
-    let to = this.#foldedNames.length;
-    while (from < to) {
-      const middle = (from + to) >>> 1;
-      if ((this.#foldedNames[middle] ?? '') < folded) from = middle + 1;
-      else to = middle;
-    }
-    return from;
+    return firstAbove(this.#foldedNames, (name) => name >= folded);
   }
 }

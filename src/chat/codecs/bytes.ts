@@ -19,6 +19,8 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /** Below this length a loop is faster than the platform's coders, whose calls cost about 150 ns. */
 const shortTextChars = 24;
 
+/** From this length on, V8 keeps the pieces of a concatenated text, which take many times its memory. */
+const ropeChars = 13;
 /** Encodings share buffers of this size: allocating one for each took a fifth of the time of `apply`. */
 const slabBytes = 32 * KIB;
 
@@ -49,16 +51,18 @@ export class ByteWriter {
   /** A non-negative safe integer. */
   integer(value: number): void {
     this.#reserve(8);
-    let rest = value;
-    while (rest >= 2 ** 31) {
-      this.#slab[this.#at++] = (rest % 128) | 128;
-      rest = Math.floor(rest / 128);
+    const slab = this.#slab;
+    let at = this.#at;
+    // Split into 28 and 25 bits, since the remainder of a floating-point division is slow.
+    const high = Math.floor(value / 2 ** 28);
+    let rest = value & (2 ** 28 - 1);
+    if (high > 0) {
+      for (let shift = 0; shift < 28; shift += 7) slab[at++] = (rest >> shift) | 128;
+      rest = high;
     }
-    while (rest >= 128) {
-      this.#slab[this.#at++] = (rest & 127) | 128;
-      rest >>>= 7;
-    }
-    this.#slab[this.#at++] = rest;
+    for (; rest >= 128; rest >>= 7) slab[at++] = rest | 128;
+    slab[at] = rest;
+    this.#at = at + 1;
   }
 
   /** Encodes a lone surrogate as U+FFFD, so that the bytes are valid UTF-8. */
@@ -76,6 +80,14 @@ export class ByteWriter {
     this.#at += written;
   }
 
+  /** A text that is already encoded. */
+  utf8(bytes: Uint8Array): void {
+    this.integer(bytes.length);
+    this.#reserve(bytes.length);
+    this.#slab.set(bytes, this.#at);
+    this.#at += bytes.length;
+  }
+
   #asciiText(value: string): boolean {
     this.#reserve(shortTextChars + 1);
     const start = this.#at + 1;
@@ -90,7 +102,10 @@ export class ByteWriter {
   }
 
   #reserve(more: number): void {
-    if (this.#at + more <= this.#slab.length) return;
+    if (this.#at + more > this.#slab.length) this.#grow(more);
+  }
+
+  #grow(more: number): void {
     const written = this.#slab.subarray(this.#start, this.#at);
     this.#slab = new Uint8Array(Math.max(slabBytes, 2 * (written.length + more)));
     this.#slab.set(written);
@@ -142,8 +157,19 @@ export class ByteReader {
   }
 
   integer(): number {
-    let value = 0;
-    let weight = 1;
+    let small = 0;
+    for (let shift = 0; shift < 28; shift += 7) {
+      const group = this.byte();
+      small |= (group & 127) << shift;
+      if (group < 128) return small;
+    }
+    return this.#largeInteger(small);
+  }
+
+  /** Apart from small integers: V8 stores the results of floating-point arithmetic as heap objects. */
+  #largeInteger(low: number): number {
+    let value = low;
+    let weight = 2 ** 28;
     for (;;) {
       const group = this.byte();
       value += (group & 127) * weight;
@@ -166,15 +192,18 @@ export class ByteReader {
     const start = this.#at;
     const end = start + length;
     this.#at = end;
-    if (length < shortTextChars) {
+    if (length < ropeChars) {
       const short = this.#asciiText(start, end);
       if (short !== null) return short;
     }
-    try {
-      return decoder.decode(this.#bytes.subarray(start, end));
-    } catch (cause) {
-      throw new MalformedBytes(`text is not UTF-8: ${String(cause)}`);
-    }
+    return decodeText(this.#bytes.subarray(start, end));
+  }
+
+  /** A text without decoding it. */
+  utf8(): Uint8Array {
+    const length = this.count();
+    this.#at += length;
+    return this.#bytes.subarray(this.#at - length, this.#at);
   }
 
   /** Rejects trailing bytes, so that each value has one encoding. */
@@ -190,6 +219,14 @@ export class ByteReader {
       text += String.fromCharCode(byte);
     }
     return text;
+  }
+}
+
+export function decodeText(utf8: Uint8Array): string {
+  try {
+    return decoder.decode(utf8);
+  } catch (cause) {
+    throw new MalformedBytes(`text is not UTF-8: ${String(cause)}`);
   }
 }
 

@@ -141,7 +141,11 @@ export function list<Value>(field: Field<Value>): Field<readonly Value[]> {
       writer.integer(values.length);
       for (const value of values) field.write(writer, value);
     },
-    read: (reader) => Array.from({ length: reader.count() }, () => field.read(reader)),
+    read(reader) {
+      const values: Value[] = [];
+      for (let left = reader.count(); left > 0; left--) values.push(field.read(reader));
+      return values;
+    },
     texts: (values) => values.map((value) => field.texts(value).join(' ')),
   };
 }

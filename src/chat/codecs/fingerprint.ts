@@ -3,14 +3,26 @@
  * that finds a collision harms only itself.
  */
 
+const encoder = new TextEncoder();
+// Scratch space of `isLongAscii`.
+const ascii = new Uint8Array(8_192);
+
 /** Depends on the order and the boundaries of the texts: a unit that no text contains follows each. */
 export function fingerprintTexts(...texts: readonly string[]): number {
   const lanes = new Lanes();
   for (const text of texts) {
-    lanes.mixText(text);
+    if (isLongAscii(text)) lanes.mixBytes(ascii, text.length);
+    else lanes.mixText(text);
     lanes.mix(0x10000);
   }
   return lanes.finish();
+}
+
+/** Copies the text to `ascii`: bytes are read twice as fast as the units of a text that was cut from a frame. */
+function isLongAscii(text: string): boolean {
+  if (text.length < 64) return false;
+  const { read, written } = encoder.encodeInto(text, ascii);
+  return read === text.length && written === read;
 }
 
 /** Extends the hash `before` by a row. */
@@ -20,7 +32,7 @@ export function fingerprintRow(before: number, key: string, value: Uint8Array): 
   lanes.mix(Math.floor(before / 2 ** 32));
   lanes.mixText(key);
   lanes.mix(0x10000);
-  for (const byte of value) lanes.mix(byte);
+  lanes.mixBytes(value, value.length);
   return lanes.finish();
 }
 
@@ -45,6 +57,18 @@ class Lanes {
       const unit = text.charCodeAt(at);
       low = mixLow(low, unit);
       high = mixHigh(high, unit);
+    }
+    this.#low = low;
+    this.#high = high;
+  }
+
+  mixBytes(bytes: Uint8Array, length: number): void {
+    let low = this.#low | 0;
+    let high = this.#high | 0;
+    for (let at = 0; at < length; at++) {
+      const byte = bytes[at] as number;
+      low = mixLow(low, byte);
+      high = mixHigh(high, byte);
     }
     this.#low = low;
     this.#high = high;

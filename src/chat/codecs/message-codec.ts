@@ -35,7 +35,8 @@ export const buttons: Field<readonly Button[]> = list(
 
 const textWithButtons = record({ via: text, text, buttons });
 
-export function encodeMessage(message: Message): Uint8Array {
+/** `plainText`: the body in UTF-8, if it is a plain text and the caller has its bytes. */
+export function encodeMessage(message: Message, plainText?: Uint8Array): Uint8Array {
   writer.begin(version);
   writer.integer(message.index);
   writer.integer(message.from);
@@ -44,7 +45,11 @@ export function encodeMessage(message: Message): Uint8Array {
   writer.integer(message.sentMs);
   writer.integer(message.number);
   writer.integer(message.replyTo ?? 0);
-  writeBody(writer, message.body);
+  if (plainText === undefined) writeBody(writer, message.body);
+  else {
+    writer.byte(bodyTag.text);
+    writer.utf8(plainText);
+  }
   return writer.take();
 }
 

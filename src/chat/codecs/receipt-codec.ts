@@ -125,10 +125,25 @@ export function writeResult(writer: ByteWriter, result: Result): void {
     writer.byte(firstRejection + rejections.indexOf(result.code));
     return;
   }
+  if (result.receipt.kind === 'sent') {
+    writeSent(writer, result.receipt);
+    return;
+  }
   const codec = byKind.get(result.receipt.kind);
   if (codec === undefined) throw new Error(`there is no receipt ${result.receipt.kind}`);
   writer.byte(codec.tag);
   codec.fields.write(writer, result.receipt);
+}
+
+/** `layouts.sent` by hand: each write of a busy session repeats hundreds of these. */
+function writeSent(writer: ByteWriter, receipt: ReceiptOf<'sent'>): void {
+  writer.byte(layouts.sent[0]);
+  writer.text(receipt.conversation);
+  writer.integer(receipt.sequence);
+  writer.integer(receipt.index);
+  writer.integer(receipt.to ?? 0);
+  writer.integer(receipt.sentMs);
+  writer.integer(receipt.number);
 }
 
 export function readResult(reader: ByteReader): Result {

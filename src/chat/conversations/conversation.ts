@@ -138,13 +138,17 @@ export class DirectConversation extends BaseConversation implements DirectView, 
 
 /** A member's own row, so that joining, leaving and reading cost one small row even in a large group. */
 class MemberRow implements Row {
-  readonly key: string;
+  readonly #conversation: ConversationId;
   readonly membership: Membership;
   noted = false;
 
   constructor(conversation: ConversationId, membership: Membership) {
-    this.key = `${rowPrefix.member}${conversation}/${membership.account}`;
+    this.#conversation = conversation;
     this.membership = membership;
+  }
+
+  get key(): string {
+    return `${rowPrefix.member}${this.#conversation}/${this.membership.account}`;
   }
 
   encode(): Uint8Array {

@@ -16,9 +16,15 @@ export class Conversations {
   readonly #changes: ChangeSet;
   readonly #groups = new Groups();
   readonly #direct = new Map<ConversationId, DirectConversation>();
-  /** Without the lobby. */
-  readonly #byAccount = new Map<AccountId, Set<DirectConversation | Group>>();
+  /** Without the lobby. Arrays, since most accounts have few conversations and a `Set` takes four times the memory. */
+  readonly #byAccount = new Map<AccountId, (DirectConversation | Group)[]>();
   #lobby = emptyLobby();
+  /** A sender's messages come in runs, and building and hashing an id costs as much as the rest of their lookups. */
+  #lastDirect: {
+    readonly a: AccountId;
+    readonly b: AccountId;
+    readonly conversation: DirectConversation;
+  } | null = null;
 
   constructor(changes: ChangeSet) {
     this.#changes = changes;
@@ -51,7 +57,11 @@ export class Conversations {
   }
 
   knownDirect(a: AccountId, b: AccountId): DirectConversation | undefined {
-    return this.#direct.get(directConversationId(a, b));
+    const last = this.#lastDirect;
+    if (last?.a === a && last.b === b) return last.conversation;
+    const conversation = this.#direct.get(directConversationId(a, b));
+    if (conversation !== undefined) this.#lastDirect = { a, b, conversation };
+    return conversation;
   }
 
   /** Creates the conversation if there is none. */
@@ -110,9 +120,7 @@ export class Conversations {
   leave(group: Group, account: AccountId): void {
     if (!group.leave(this.#changes, account)) return;
     this.#groups.forgetOrder(group);
-    const own = this.#byAccount.get(account);
-    own?.delete(group);
-    if (own?.size === 0) this.#byAccount.delete(account);
+    this.#keepOf(account, (own) => own !== group);
   }
 
   /** Deletes the group with its members and messages. */
@@ -183,16 +191,16 @@ export class Conversations {
     for (const conversation of this.of(account)) {
       if (conversation.kind !== 'direct') continue;
       conversation.leave(account);
-      this.#byAccount.get(account)?.delete(conversation);
       if (conversation.members.length > 0) {
         this.#changes.put(conversation);
       } else {
         this.#direct.delete(conversation.id);
+        this.#lastDirect = null;
         this.#changes.delete(conversation);
         this.#changes.dropStream(conversation.id);
       }
     }
-    if (this.#byAccount.get(account)?.size === 0) this.#byAccount.delete(account);
+    this.#keepOf(account, ({ kind }) => kind !== 'direct');
     this.#lobby.leave(this.#changes, account);
   }
 
@@ -207,7 +215,7 @@ export class Conversations {
     }
     for (const data of groups) this.#groups.add(new Group(data));
     const inOrder = [...members].sort((a, b) => a.joinedIndex - b.joinedIndex || a.account - b.account);
-    for (const { conversation, ...data } of inOrder) this.#restoreMember(conversation, data);
+    for (const member of inOrder) this.#restoreMember(member.conversation, member);
   }
 
   *rows(): Iterable<Row> {
@@ -222,6 +230,7 @@ export class Conversations {
 
   clear(): void {
     this.#direct.clear();
+    this.#lastDirect = null;
     this.#byAccount.clear();
     this.#groups.clear();
     this.#lobby = emptyLobby();
@@ -257,10 +266,16 @@ export class Conversations {
     for (const member of conversation.members) this.#indexByAccount(member, conversation);
   }
 
+  #keepOf(account: AccountId, isKept: (conversation: Conversation) => boolean): void {
+    const kept = this.#byAccount.get(account)?.filter(isKept) ?? [];
+    if (kept.length === 0) this.#byAccount.delete(account);
+    else this.#byAccount.set(account, kept);
+  }
+
   #indexByAccount(account: AccountId, conversation: DirectConversation | Group): void {
     const own = this.#byAccount.get(account);
-    if (own === undefined) this.#byAccount.set(account, new Set([conversation]));
-    else own.add(conversation);
+    if (own === undefined) this.#byAccount.set(account, [conversation]);
+    else own.push(conversation);
   }
 }
 

@@ -147,6 +147,7 @@ export class Files implements FilesView {
   }
 
   expire(clusterMs: number): void {
+    if (this.#leases.size === 0) return;
     let left = this.bounds.expiriesPerEntry;
     for (const { data: lease } of this.#leases.rows()) {
       if (lease.untilMs > clusterMs || left-- === 0) return;

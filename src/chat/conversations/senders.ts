@@ -8,13 +8,17 @@ import { encodeCounter, encodeReceipt, rowPrefix } from '../rows/row-codec.ts';
 import type { AccountId, ConversationId, DeliveryReceipt, ReceiptData } from '../vocabulary/types.ts';
 
 class Counter implements Row {
-  readonly key: string;
+  readonly #account: AccountId;
   noted = false;
   sent: number;
 
   constructor(account: AccountId, sent: number) {
-    this.key = rowPrefix.counter + account;
+    this.#account = account;
     this.sent = sent;
+  }
+
+  get key(): string {
+    return rowPrefix.counter + this.#account;
   }
 
   encode(): Uint8Array {

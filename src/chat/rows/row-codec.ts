@@ -2,6 +2,8 @@
  * Encodes the rows that messages and sessions change; `table.ts` encodes the others. A row's id is its key and not repeated in its value.
  * Decoders return null for damaged rows and for those of newer versions.
  */
+
+import { SequenceMap } from '../../base/sequence-map.ts';
 import { type ByteReader, ByteWriter, MalformedBytes, readAll } from '../codecs/bytes.ts';
 import { oneOf } from '../codecs/fields.ts';
 import { readResult, writeResult } from '../codecs/receipt-codec.ts';
@@ -139,7 +141,7 @@ export interface SessionData {
   readonly boundMs: number;
   readonly floor: number;
   readonly highest: number;
-  readonly answers: ReadonlyMap<number, RecordedAnswer>;
+  readonly answers: SequenceMap<RecordedAnswer>;
 }
 
 // Scratch space: `begin` starts every encoding afresh.
@@ -241,7 +243,8 @@ export function decodeMembership(id: string, value: Uint8Array): MemberData | nu
   return readAll(value, (reader) => {
     readVersion(reader);
     const [joinedIndex, joinedBehind] = [reader.integer(), reader.integer()];
-    return { conversation, account, joinedIndex, joinedBehind, ...readCursors(reader) };
+    const { delivered, read, outOfOrderAcks } = readCursors(reader);
+    return { conversation, account, joinedIndex, joinedBehind, delivered, read, outOfOrderAcks };
   });
 }
 
@@ -256,7 +259,9 @@ function writeCursors({ delivered, read, outOfOrderAcks }: Cursors): void {
 
 function readCursors(reader: ByteReader): Cursors {
   const [delivered, read] = [reader.integer(), reader.integer()];
-  return { delivered, read, outOfOrderAcks: Array.from({ length: reader.count() }, () => reader.integer()) };
+  const outOfOrderAcks: number[] = [];
+  for (let left = reader.count(); left > 0; left--) outOfOrderAcks.push(reader.integer());
+  return { delivered, read, outOfOrderAcks };
 }
 
 export function encodeCounter(sent: number): Uint8Array {
@@ -305,11 +310,11 @@ export function encodeSession(session: SessionData): Uint8Array {
   writer.integer(session.floor);
   writer.integer(session.highest);
   writer.integer(session.answers.size);
-  for (const [sequence, answer] of session.answers) {
+  session.answers.forEach((answer, sequence) => {
     writer.integer(sequence);
     writer.integer(answer.fingerprint);
     writeResult(writer, answer.result);
-  }
+  });
   if (session.token !== null) writer.integer(session.token);
   return writer.take();
 }
@@ -334,7 +339,7 @@ export function decodeSession(id: SessionId, value: Uint8Array): SessionData | n
     const boundMs = rowVersion === version ? 0 : reader.integer();
     const floor = reader.integer();
     const highest = reader.integer();
-    const answers = new Map<number, RecordedAnswer>();
+    const answers = new SequenceMap<RecordedAnswer>();
     for (let left = reader.count(); left > 0; left--) {
       const sequence = reader.integer();
       answers.set(sequence, { fingerprint: reader.integer(), result: readResult(reader) });

@@ -82,6 +82,7 @@ export class KeyedAnswers {
   }
 
   expire(clusterMs: number): void {
+    if (this.#answers.size === 0) return;
     let left = expiriesPerEntry;
     for (const { data } of this.#answers.rows()) {
       if (left === 0 || data.untilMs > clusterMs) return;

@@ -1,6 +1,6 @@
 /** A client's session: its account, and the answers to its recent requests. */
 import { assert } from '../../base/assert.ts';
-import { TurnoverMap } from '../../base/turnover-map.ts';
+import type { SequenceMap } from '../../base/sequence-map.ts';
 import type { Row } from '../rows/changes.ts';
 import { encodeSession, type RecordedAnswer, rowPrefix, type SessionData } from '../rows/row-codec.ts';
 import type { TokenId } from '../vocabulary/token-types.ts';
@@ -26,7 +26,7 @@ export class Session implements SessionView, SessionData, Row {
   #floor: number;
   #highest: number;
   /** Answers to requests from `floor` on, at most `inFlightPerSession`. */
-  readonly #answers: TurnoverMap<number, RecordedAnswer>;
+  readonly #answers: SequenceMap<RecordedAnswer>;
 
   constructor(data: SessionData) {
     this.id = data.id;
@@ -42,7 +42,7 @@ export class Session implements SessionView, SessionData, Row {
     this.#boundMs = data.boundMs;
     this.#floor = data.floor;
     this.#highest = data.highest;
-    this.#answers = new TurnoverMap(data.answers);
+    this.#answers = data.answers;
   }
 
   /** An ended session answers retries and accepts nothing new. */
@@ -88,12 +88,12 @@ export class Session implements SessionView, SessionData, Row {
     return this.#highest;
   }
 
-  get answers(): ReadonlyMap<number, RecordedAnswer> {
-    return this.#answers.view;
+  get answers(): SequenceMap<RecordedAnswer> {
+    return this.#answers;
   }
 
   answered(sequence: number): boolean {
-    return this.answers.has(sequence);
+    return this.#answers.get(sequence) !== undefined;
   }
 
   encode(): Uint8Array {
@@ -123,7 +123,7 @@ export class Session implements SessionView, SessionData, Row {
   }
 
   record(sequence: number, answer: RecordedAnswer): void {
-    assert(sequence >= this.#floor && !this.answers.has(sequence), 'an answer is recorded once');
+    assert(sequence >= this.#floor && !this.answered(sequence), 'an answer is recorded once');
     this.#answers.set(sequence, answer);
     if (sequence > this.#highest) this.#highest = sequence;
   }
@@ -134,7 +134,9 @@ export class Session implements SessionView, SessionData, Row {
     if (lowest - this.#floor < this.#answers.size) {
       for (let sequence = this.#floor; sequence < lowest; sequence++) this.#answers.delete(sequence);
     } else {
-      for (const sequence of this.answers.keys()) if (sequence < lowest) this.#answers.delete(sequence);
+      this.#answers.forEach((_answer, sequence) => {
+        if (sequence < lowest) this.#answers.delete(sequence);
+      });
     }
     this.#floor = lowest;
   }

@@ -1,6 +1,7 @@
 /** All sessions, with their expiry by idle time, by age and by number. Each entry looks at four list heads only. */
 import { assert } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
+import { SequenceMap } from '../../base/sequence-map.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import type { RecordedAnswer, SessionData } from '../rows/row-codec.ts';
 import type { EntryMetadata } from '../vocabulary/entry-metadata.ts';
@@ -43,6 +44,8 @@ export class Sessions {
   readonly bounds: SessionBounds;
   readonly #changes: ChangeSet;
   readonly #byId = new Map<SessionId, Session>();
+  /** An entry logs in at most one session. */
+  readonly #byBoundIndex = new Map<number, Session>();
   readonly #byAccount = new Map<AccountId, Set<Session>>();
   /** Live derived sessions by their parent. */
   readonly #derived = new Map<SessionId, Set<Session>>();
@@ -59,6 +62,11 @@ export class Sessions {
   /** Includes ended sessions. */
   byId(id: SessionId): Session | undefined {
     return this.#byId.get(id);
+  }
+
+  /** The session that the entry at this log index logged in. Includes ended sessions. */
+  byBoundIndex(index: number): Session | undefined {
+    return this.#byBoundIndex.get(index);
   }
 
   /** Sorted by id, so that a restored node ends them in the same order. */
@@ -80,7 +88,7 @@ export class Sessions {
       boundMs: 0,
       floor: 1,
       highest: 0,
-      answers: new Map(),
+      answers: new SequenceMap(),
     });
     this.#insert(session);
     this.#changes.put(session);
@@ -122,6 +130,7 @@ export class Sessions {
 
   bind(session: Session, account: AccountId, entry: EntryMetadata): void {
     this.#moveToBack(session, entry, () => session.bind(account, entry.index, entry.clusterMs));
+    this.#byBoundIndex.set(entry.index, session);
     this.#byLogin.append(session, this.#byId.size);
     this.#index(session);
   }
@@ -144,6 +153,7 @@ export class Sessions {
       this.#forget(one);
       this.#orderOf(one).remove(one);
       this.#byId.delete(one.id);
+      this.#byBoundIndex.delete(one.boundIndex);
       this.#changes.delete(one);
     }
     return alive;
@@ -192,19 +202,25 @@ export class Sessions {
 
   clear(): void {
     this.#byId.clear();
+    this.#byBoundIndex.clear();
     this.#byAccount.clear();
     this.#derived.clear();
     for (const order of [this.#ended, this.#anonymous, this.#loggedIn, this.#byLogin]) order.clear();
   }
 
   #nextToGo(clusterMs: number): Session | null {
-    const fronts = [this.#ended.front, this.#anonymous.front, this.#loggedIn.front];
-    const tooMany = this.#byId.size > this.bounds.sessions;
-    for (const front of fronts) {
-      if (front !== null && (tooMany || this.isDue(front, clusterMs))) return front;
-    }
+    const due =
+      this.#dueFront(this.#ended, clusterMs) ??
+      this.#dueFront(this.#anonymous, clusterMs) ??
+      this.#dueFront(this.#loggedIn, clusterMs);
+    if (due !== null) return due;
     const oldest = this.#byLogin.front;
     return oldest !== null && this.#isTooOld(oldest, clusterMs) ? oldest : null;
+  }
+
+  #dueFront({ front }: UseOrder, clusterMs: number): Session | null {
+    const tooMany = this.#byId.size > this.bounds.sessions;
+    return front !== null && (tooMany || this.isDue(front, clusterMs)) ? front : null;
   }
 
   #isTooOld(session: Session, clusterMs: number): boolean {
@@ -234,6 +250,7 @@ export class Sessions {
 
   #insert(session: Session): void {
     this.#byId.set(session.id, session);
+    if (session.boundIndex > 0) this.#byBoundIndex.set(session.boundIndex, session);
     this.#orderOf(session).append(session);
     if (!session.ended) this.#index(session);
   }

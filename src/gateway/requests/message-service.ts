@@ -2,6 +2,7 @@
 
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { exceedsBytes } from '../../chat/codecs/bytes.ts';
 import type { ThreadReply } from '../../chat/commands/messages/send.ts';
 import type { AccountId, MessageBody, Numbering } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
@@ -42,7 +43,7 @@ export class MessageService {
     const { to, text, manner, thread: root, replyTo = null, receipt: wantsReceipt = false } = request;
     const fault = addressFault(to);
     if (fault !== null) return refused(fault);
-    if (Buffer.byteLength(text) > limits.messageBytes) return refused('TOO_LONG');
+    if (exceedsBytes(text, limits.messageBytes)) return refused('TOO_LONG');
     const body: MessageBody = manner === undefined ? { kind: 'text', text } : { kind: 'text', text, manner };
     const command = { kind: 'send', to, body, replyTo, wantsReceipt } as const;
     if (root === undefined) return propose(context, command, numbering);

@@ -32,6 +32,8 @@ const nameKeys = ['user', 'to', 'with'] as const;
 
 /** The request with its names in the form for lookups. */
 export function withPreparedNames<Asked extends object>(request: Asked): Asked {
+  const { user, to, with: other }: Partial<Record<(typeof nameKeys)[number], unknown>> = request;
+  if (!needsPreparing(user) && !needsPreparing(to) && !needsPreparing(other)) return request;
   let prepared = request;
   for (const key of nameKeys) {
     const typed: unknown = Reflect.get(request, key);
@@ -49,6 +51,10 @@ export function isAllowedName(name: string, rule: NameRule): boolean {
   if (name.normalize('NFKC') !== name || /^\p{M}/u.test(name)) return false;
   const letters = name.replace(/[._-]/g, '');
   return scripts.some((script) => script.test(letters));
+}
+
+function needsPreparing(value: unknown): boolean {
+  return typeof value === 'string' && !isAscii(value);
 }
 
 function isAscii(text: string): boolean {

@@ -9,6 +9,7 @@ import { CodedError, errorTable } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { encodeProposal, formatOf } from '../../chat/commands/proposal-codec.ts';
 import type { Command } from '../../chat/commands/registry.ts';
+import { encodeSessionText, sessionTextFormat } from '../../chat/commands/session-text.ts';
 import type { ChatEvent, Numbering, Result } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Watchers } from '../../delivery/watchers.ts';
@@ -208,11 +209,10 @@ export class Service {
     // For a numbered request the replicated state decides, which also knows the answer of a first attempt.
     const isAnonymous = numbering === null && context.identity === null;
     if (isAnonymous && !withoutLogin.has(request.op)) return refused('AUTH_REQUIRED');
+    if (request.op === 'send') return this.#messages.send(context, request, numbering);
     if (isCommand(request)) return this.#carryOut(context, request, numbering);
     if (isAmendment(request)) return this.#amendments.change(context, request, numbering);
     switch (request.op) {
-      case 'send':
-        return this.#messages.send(context, request, numbering);
       case 'register':
         return this.#authentication.register(context, request, numbering);
       case 'login':
@@ -291,6 +291,8 @@ export class Service {
     command: Command,
     numbering: Numbering | null = null,
   ): Promise<Outcome<Result>> {
+    const text = encodeSessionText(this.#options.view, numbering, command);
+    if (text !== null) return this.#options.engine.propose(text, sessionTextFormat);
     const proposal = proposalOf(context, command, numbering);
     return this.#options.engine.propose(encodeProposal(proposal), formatOf(proposal.command));
   }

@@ -8,6 +8,7 @@ import {
   readAll,
   utf8Bytes,
 } from '../../../src/chat/codecs/bytes.ts';
+import { fingerprintTexts } from '../../../src/chat/codecs/fingerprint.ts';
 import { decodeMessage, encodeMessage } from '../../../src/chat/codecs/message-codec.ts';
 import { readResult } from '../../../src/chat/codecs/receipt-codec.ts';
 import { decodeProposal, encodeProposal, type Proposal } from '../../../src/chat/commands/proposal-codec.ts';
@@ -308,5 +309,12 @@ t.test('versions: data written in the first format is still decoded correctly', 
       ok: true,
       receipt: { kind: 'sent', conversation: 'd:1:2', sequence: 7, index: 9, to: 2, number: 0, sentMs: 4 },
     },
+  );
+});
+
+t.test('fingerprints of long texts are those that stored sessions have', async (t) => {
+  t.same(
+    [63, 64, 8_192, 8_193].map((length) => fingerprintTexts('b'.padStart(length, 'a'), 'é'.repeat(length))),
+    [3990033262355606, 3709586920919943, 2398899467424162, 8798587166317031],
   );
 });

@@ -25,6 +25,8 @@ export interface MessageContent {
   readonly wantsReceipt: boolean;
   /** Makes it a reply in the thread of `replyTo`. */
   readonly thread?: ThreadReply;
+  /** The bytes in the log from which a plain text was decoded; its record copies them. */
+  readonly utf8?: Uint8Array;
 }
 
 /** Found by the gateway, since `apply` reads no records and parses no texts. */
@@ -84,26 +86,34 @@ export const send: CommandDeclaration<'send', MessageContent> = {
   by: 'account',
   opensSession: false,
   forms: [plain, whole, threaded],
-  formOf({ body, replyTo, wantsReceipt, thread }) {
-    if (thread !== undefined) return threaded;
-    const isPlain =
-      body.kind === 'text' && (body.via ?? body.manner) === undefined && replyTo === null && !wantsReceipt;
-    return isPlain ? plain : whole;
+  formOf(content) {
+    if (content.thread !== undefined) return threaded;
+    return isPlainText(content) ? plain : whole;
   },
   sinceFormat: ({ body, thread }) =>
     thread !== undefined || (body.kind === 'text' && body.manner !== undefined) ? 5 : 1,
   textsOf({ to, body, replyTo, wantsReceipt, thread }) {
-    const content = body.kind === 'text' ? [body.text] : fileDescription.texts(body.file);
-    const answered = replyTo === null ? [] : [`answers ${replyTo}`];
-    if (thread !== undefined) answered.push('thread');
-    if (body.kind === 'text' && body.manner !== undefined) answered.push(body.manner);
-    return [to, ...content, ...answered, ...(wantsReceipt ? ['receipt'] : [])];
+    const texts = body.kind === 'text' ? [to, body.text] : [to, ...fileDescription.texts(body.file)];
+    if (replyTo !== null) texts.push(`answers ${replyTo}`);
+    if (thread !== undefined) texts.push('thread');
+    if (body.kind === 'text' && body.manner !== undefined) texts.push(body.manner);
+    if (wantsReceipt) texts.push('receipt');
+    return texts;
   },
   apply(context: Context<Account>, content) {
     const error = validationError(content.body);
     return error === null ? append(context, context.actor, content) : reject(error);
   },
 };
+
+export function isPlainText({ body, replyTo, wantsReceipt, thread }: MessageContent): boolean {
+  return (
+    body.kind === 'text' &&
+    (body.via ?? body.manner ?? thread) === undefined &&
+    replyTo === null &&
+    !wantsReceipt
+  );
+}
 
 /** Body already validated. */
 export function append(context: Context, actor: Account, content: MessageContent): Result {
@@ -229,7 +239,12 @@ function post(
   };
   // Neither a reply in a thread nor a webhook's message shows that its sender has read the conversation.
   const isFromHook = entry.format >= 5 && command.body.kind === 'text' && command.body.via !== undefined;
-  tables.conversations.append(conversation, message, encodeMessage(message), root === null && !isFromHook);
+  tables.conversations.append(
+    conversation,
+    message,
+    encodeMessage(message, command.utf8),
+    root === null && !isFromHook,
+  );
   if (root !== null && command.thread !== undefined) {
     addToThread(context, conversation, root, message, command.thread);
   }
