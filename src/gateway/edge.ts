@@ -15,6 +15,7 @@ import { Acknowledger } from '../delivery/acknowledger.ts';
 import { Cursors } from '../delivery/cursors.ts';
 import { Hub } from '../delivery/hub.ts';
 import { Presence } from '../delivery/presence.ts';
+import { SharedTails } from '../delivery/shared-tails.ts';
 import { Watchers } from '../delivery/watchers.ts';
 import type { Files } from '../files/files.ts';
 import type { NativeEvent, NodeAddress } from '../protocol/native.ts';
@@ -26,7 +27,9 @@ import type { Admission } from './connections/address-limits.ts';
 import { Counters } from './connections/counters.ts';
 import type { Delivery } from './connections/subscription.ts';
 import { Uploads } from './files/uploads.ts';
+import { FlushQueue } from './native/flush-queue.ts';
 import { FramePacker } from './native/frame-packer.ts';
+import type { ClusterFacts, NativeDependencies } from './native/native-dependencies.ts';
 import { NativeSession } from './native/native-session.ts';
 import type { NativeSocket } from './native/native-socket.ts';
 import type { SearchPort } from './reads/message-search.ts';
@@ -74,9 +77,10 @@ export class Edge {
   readonly #seen: SeenRecorder;
   readonly #options: EdgeOptions;
   readonly #natives = new Set<NativeSession>();
-  readonly #packer = new FramePacker();
+  readonly #shared: NativeDependencies;
   /** JSON of the last announced nodes. */
   #announcedNodes = '';
+  #clusterFacts: ClusterFacts | null = null;
   /** The node is stopping and closes new connections at once. */
   #leaving = false;
   readonly #unsubscribe: readonly (() => void)[];
@@ -91,7 +95,17 @@ export class Edge {
     const hub = new Hub(view, engine.status().appliedIndex, options.turn);
     const presence = new Presence(clock, random, bus);
     const watchers = new Watchers({ clock, presence, view });
-    this.delivery = { hub, view, store, clock, cursors, acknowledger, presence, watchers };
+    this.delivery = {
+      hub,
+      view,
+      store,
+      tails: new SharedTails(store, clock),
+      clock,
+      cursors,
+      acknowledger,
+      presence,
+      watchers,
+    };
     this.uploads = new Uploads({ engine, view, files: options.files, quota: config.files });
     const clusterClock = new ClusterClock(clock, view);
     this.service = new Service({
@@ -122,11 +136,14 @@ export class Edge {
       defaultMs: keepDays === undefined ? null : keepDays * dayMs,
       proposeOwn: this.service.proposeOwn,
     });
+    this.#shared = this.#sharedBySessions();
     this.#unsubscribe = [
-      engine.onApplied(() => clusterClock.observe()),
-      engine.onApplied((applied) => hub.publish(applied)),
+      engine.onApplied((applied) => {
+        clusterClock.observe();
+        hub.publish(applied);
+        options.search?.applied(applied.events);
+      }),
       engine.onReset((index) => hub.reset(index)),
-      engine.onApplied(({ events }) => options.search?.applied(events)),
       engine.onReset(() => options.search?.reset()),
       engine.onLeader((leader) => this.#announce(leader)),
       engine.onMembers(() => this.#announceNodes()),
@@ -135,23 +152,7 @@ export class Edge {
   }
 
   openNative(socket: NativeSocket, address: string | null = null, admission = this.admit(address)): void {
-    const { config, node, engine, view, clock, logger, turn } = this.#options;
-    const session = new NativeSession(socket, {
-      service: this.service,
-      delivery: this.delivery,
-      counters: this.counters,
-      view,
-      logger,
-      clock,
-      address,
-      admission,
-      node,
-      nodes: () => this.#nodes(),
-      leader: () => engine.status().leader,
-      helloMs: config.limits.silentMs,
-      turn,
-      packer: this.#packer,
-    });
+    const session = new NativeSession(socket, this.#shared, address, admission);
     this.#natives.add(session);
     socket.once('close', () => this.#natives.delete(session));
     if (this.#leaving) session.close('GOING_AWAY');
@@ -192,12 +193,43 @@ export class Edge {
     this.delivery.presence.stop();
   }
 
+  #sharedBySessions(): NativeDependencies {
+    const { config, node, view, clock, logger, turn } = this.#options;
+    return {
+      service: this.service,
+      delivery: this.delivery,
+      counters: this.counters,
+      view,
+      logger,
+      clock,
+      node,
+      cluster: () => this.#clusterForWelcome(),
+      helloMs: config.limits.silentMs,
+      turn,
+      flushes: new FlushQueue(turn),
+      packer: new FramePacker(),
+    };
+  }
+
+  /** Computed once for all clients that are welcomed in one turn. */
+  #clusterForWelcome(): ClusterFacts {
+    const { engine, turn } = this.#options;
+    if (this.#clusterFacts === null)
+      turn(() => {
+        this.#clusterFacts = null;
+      });
+    this.#clusterFacts ??= { leader: engine.status().leader, nodes: this.#nodes() };
+    return this.#clusterFacts;
+  }
+
   #announce(leader: number | null): void {
+    this.#clusterFacts = null;
     if (leader !== null) this.counters.leaderChanges += 1;
     this.#sendAll({ ev: 'leader', leader });
   }
 
   #announceNodes(): void {
+    this.#clusterFacts = null;
     const nodes = this.#nodes();
     const text = JSON.stringify(nodes);
     if (text === this.#announcedNodes) return;

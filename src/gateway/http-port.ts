@@ -101,6 +101,11 @@ export function buildHttp(options: HttpOptions): FastifyInstance {
   if (options.operators !== null) addOperators(app, options.operators, options.logger);
   app.addHook('preClose', async () => connections.end());
   const server = separateWebSockets(app.server, options.tls === null ? 'connection' : 'secureConnection');
+  const onSocketError = (error: Error): void => {
+    // An oversized frame, invalid UTF-8 or a broken connection. `ws` closes the connection with the right code.
+    options.counters.badFrames += 1;
+    options.logger.debug({ cause: error.message }, 'a native connection broke');
+  };
   void app.register(websocket, {
     options: { ...webSocketBounds, server },
     // Sessions have already closed; this does not wait for the closing handshake of the rest.
@@ -108,16 +113,17 @@ export function buildHttp(options: HttpOptions): FastifyInstance {
       for (const client of this.websocketServer.clients) client.terminate();
       this.websocketServer.close(() => done());
     },
-    errorHandler: (error) => {
-      // An oversized frame, invalid UTF-8 or a broken connection. `ws` closes the connection with the right code.
-      options.counters.badFrames += 1;
-      options.logger.debug({ cause: error.message }, 'a native connection broke');
-    },
+    errorHandler: onSocketError,
   });
   void app.register(async (scope) => {
     const admissions: Admissions = new WeakMap();
+    const responses = new WeakMap<FastifyRequest['raw'], FastifyReply['raw']>();
+    scope.addHook('preHandler', async (request, reply) => void responses.set(request.raw, reply.raw));
     const onRequest = [refuseForeignOrigins(options), admitConnection(options, admissions)];
     scope.get('/ws', { websocket: true, onRequest }, (socket, request) => {
+      // The plugin's listener and the response would keep the whole request in memory for as long as the connection.
+      socket.removeAllListeners('error').on('error', onSocketError);
+      responses.get(request.raw)?.detachSocket(request.raw.socket);
       const admission = admissions.get(request.raw);
       connections.leave(request.raw.socket);
       if (admission === undefined) socket.terminate();

@@ -5,6 +5,7 @@
 import type { ErrorCode } from '../base/errors.ts';
 import { CodedError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
+import { isCompactFrame, jsonOf, unpackCompact } from './compact-frames.ts';
 import { repeatedKey, scanJson } from './json-scan.ts';
 import type { NativeFrame, NativeReply, NativeRequest } from './native.ts';
 import { fieldsOf } from './native-fields.ts';
@@ -25,20 +26,39 @@ export type NativeInput =
 
 /** A frame may hold as many requests as a session may have in flight. */
 const requestsPerFrame = limits.inFlightPerSession;
+const tooManyRequests = invalidFrame(
+  'BAD_REQUEST',
+  `The frame holds more than ${requestsPerFrame} requests.`,
+);
 /** An array of flat objects: nothing in a request nests. */
 const frameDepth = 2;
 
 /** In the order of the frame. Never throws; a frame that is no JSON, nests, or repeats a key is one `invalid` as a whole. */
 export function parseNative(frame: string): readonly NativeInput[] {
   if (frame.length > limits.frameBytes) return [invalidFrame('FRAME_TOO_LARGE', 'The frame is too large.')];
+  return isCompactFrame(frame) ? parseCompact(frame) : parseRequests(frame);
+}
+
+function parseCompact(frame: string): readonly NativeInput[] {
+  const parts = unpackCompact(frame);
+  if (parts === null) return [invalidFrame('BAD_REQUEST', 'The compact frame is malformed.')];
+  const inputs: NativeInput[] = [];
+  for (const part of parts) {
+    const isValid = typeof part !== 'string' && 'op' in part && part.low >= 1 && part.low <= part.n;
+    if (isValid) inputs.push({ kind: 'request', request: part });
+    else inputs.push(...parseRequests(jsonOf(part)));
+    if (inputs.length > requestsPerFrame) return [tooManyRequests];
+  }
+  return inputs;
+}
+
+function parseRequests(frame: string): readonly NativeInput[] {
   const scan = scanJson(frame);
   if (scan.depth > frameDepth) return [invalidFrame('BAD_REQUEST', 'The frame nests too deep.')];
   const parsed = parseJson(frame);
   if (parsed === undefined) return [invalidFrame('BAD_REQUEST', 'The frame is not JSON.')];
   const values: readonly unknown[] = Array.isArray(parsed) ? parsed : [parsed];
-  if (values.length > requestsPerFrame) {
-    return [invalidFrame('BAD_REQUEST', `The frame holds more than ${requestsPerFrame} requests.`)];
-  }
+  if (values.length > requestsPerFrame) return [tooManyRequests];
   // What a frame holds came as valid UTF-8: only escapes can smuggle in a NUL or half a character.
   const mayHideUnits = frame.includes('\\u');
   let keys = 0;

@@ -67,6 +67,8 @@ export interface Welcome {
   readonly user: string | null;
   /** Highest request number that the session has used; 0 for a new one. */
   readonly highest: number;
+  /** The node reads compact frames, and after the first one also sends them. */
+  readonly compact?: true;
 }
 
 type Outcome =

@@ -61,6 +61,12 @@ export function serverOptions(tls: MaterialSource<Material>): TlsOptions {
 /** Bounds and counts handshakes, and reloads renewed certificates. */
 export function guardHandshakes(server: TlsServer, tls: MaterialSource<Material>, counters: Counters): void {
   const unfinished = new Set<string>();
+  const fail = (socket: Socket): void => {
+    counters.handshakesFailed += 1;
+    socket.destroy();
+  };
+  const starters = server.listeners('connection');
+  server.removeAllListeners('connection');
   server.on('connection', (socket: Socket) => {
     const peer = peerOf(socket);
     if (unfinished.size >= maxHandshakes) {
@@ -70,14 +76,33 @@ export function guardHandshakes(server: TlsServer, tls: MaterialSource<Material>
     }
     unfinished.add(peer);
     socket.once('close', () => unfinished.delete(peer));
+    awaitClientHello(socket, (hasArrived) => {
+      if (hasArrived) for (const start of starters) start.call(server, socket);
+      else fail(socket);
+    });
   });
   // Runs before `setClientAddress` changes the key.
   server.prependListener('secureConnection', (socket) => unfinished.delete(peerOf(socket)));
-  server.on('tlsClientError', (_error, socket) => {
-    counters.handshakesFailed += 1;
-    socket.destroy();
-  });
+  server.on('tlsClientError', (_error, socket) => fail(socket));
   tls.onChange(() => server.setSecureContext(serverOptions(tls)));
+}
+
+/**
+ * Node.js sizes a TLS connection's input buffer by its first read: 64 KiB from the network, but only as needed for bytes that the socket
+ * has buffered. Starting TLS after they arrive halves the memory of an idle connection.
+ */
+function awaitClientHello(socket: Socket, done: (hasArrived: boolean) => void): void {
+  const finish = (): void => {
+    clearTimeout(timer);
+    socket.off('readable', finish).off('close', finish);
+    done(socket.readableLength > 0 && !socket.destroyed);
+  };
+  const timer = setTimeout(finish, handshakeMs);
+  socket.on('readable', finish).on('close', finish).on('error', leaveToClose);
+}
+
+function leaveToClose(): void {
+  // `close` follows every error.
 }
 
 function peerOf({ remoteAddress, remotePort }: Socket): string {

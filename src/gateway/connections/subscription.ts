@@ -1,6 +1,5 @@
 /** Delivery to one logged-in connection: its outbox, its presence, and the end of its account or session. */
 
-import type { Clock } from '../../base/clock.ts';
 import type { TokenId } from '../../chat/vocabulary/token-types.ts';
 import type { AccountId, SessionId } from '../../chat/vocabulary/types.ts';
 import type { ConversationView } from '../../chat/vocabulary/view.ts';
@@ -8,18 +7,14 @@ import type { Acknowledger } from '../../delivery/acknowledger.ts';
 import type { Start } from '../../delivery/catch-up.ts';
 import type { Cursors } from '../../delivery/cursors.ts';
 import type { Hub } from '../../delivery/hub.ts';
+import type { OutboxPorts } from '../../delivery/outbox.ts';
 import { type Hints, Outbox } from '../../delivery/outbox.ts';
-import type { DeliveryView, Sink } from '../../delivery/ports.ts';
+import type { Sink } from '../../delivery/ports.ts';
 import type { Presence } from '../../delivery/presence.ts';
 import type { Watchers } from '../../delivery/watchers.ts';
-import type { StateStore } from '../../store/state-store.ts';
 
 /** Delivery on this node, shared by all connections. */
-export interface Delivery {
-  readonly hub: Hub;
-  readonly view: DeliveryView;
-  readonly store: Pick<StateStore, 'readStream'>;
-  readonly clock: Clock;
+export interface Delivery extends OutboxPorts {
   readonly cursors: Cursors;
   readonly acknowledger: Acknowledger;
   readonly presence: Presence;

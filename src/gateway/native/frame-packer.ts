@@ -1,34 +1,46 @@
-/**
- * Joins encoded objects to frames, and reuses the frames when the next connection sends the same objects, as with a message to a group. The
- * second use also encodes the WebSocket headers, once for all further connections.
- */
+/** Joins objects to frames, and reuses the frames when the next connection sends the same objects, as with a message to a group. */
+
+import { type Part, packCompact } from '../../protocol/compact-frames.ts';
 import { packNative } from '../../protocol/native-codec.ts';
 
-/** In order. */
-export interface PackedFrames {
+export class PackedFrames {
+  /** In order. */
   readonly texts: readonly string[];
-  /** `texts` as unmasked, unfragmented text frames (RFC 6455, section 5.2); null for the first connection. */
-  readonly wire: readonly Uint8Array[] | null;
+  #wire: Uint8Array | null = null;
+
+  constructor(texts: readonly string[]) {
+    this.texts = texts;
+  }
+
+  /** All texts as unmasked, unfragmented text frames (RFC 6455, section 5.2). */
+  get wire(): Uint8Array {
+    const [only] = this.texts;
+    this.#wire ??=
+      only !== undefined && this.texts.length === 1
+        ? wireForm(only)
+        : Buffer.concat(this.texts.map(wireForm));
+    return this.#wire;
+  }
 }
 
 export class FramePacker {
-  #parts: readonly string[] = [];
-  #packed: PackedFrames = { texts: [], wire: null };
+  #parts: readonly Part[] = [];
+  #packed = new PackedFrames([]);
 
-  /** Keeps `parts`: the caller must not change it. */
-  pack(parts: readonly string[]): PackedFrames {
+  /** The frames are compact if a part is no JSON. Keeps `parts`: the caller must not change it. */
+  pack(parts: readonly Part[]): PackedFrames {
     if (!isSame(parts, this.#parts)) {
       this.#parts = parts;
-      this.#packed = { texts: packNative(parts), wire: null };
-    } else if (this.#packed.wire === null) {
-      this.#packed = { texts: this.#packed.texts, wire: this.#packed.texts.map(wireForm) };
+      this.#packed = new PackedFrames(
+        parts.every((part) => typeof part === 'string') ? packNative(parts) : packCompact(parts),
+      );
     }
     return this.#packed;
   }
 }
 
 /** Fast, since shared parts are identical string objects. */
-function isSame(some: readonly string[], others: readonly string[]): boolean {
+function isSame(some: readonly Part[], others: readonly Part[]): boolean {
   return some.length === others.length && some.every((part, at) => part === others[at]);
 }
 

@@ -1,17 +1,18 @@
 /** Writes to one WebSocket. Objects written in one turn of the event loop share as few frames as possible. */
 import { KIB, limits } from '../../base/limits.ts';
+import type { Part } from '../../protocol/compact-frames.ts';
 import { encodeNative } from '../../protocol/native-codec.ts';
 import type { MessageEntry } from '../../protocol/requests.ts';
+import type { FlushQueue } from './flush-queue.ts';
 import type { FramePacker, PackedFrames } from './frame-packer.ts';
 import type { NativeSocket } from './native-socket.ts';
 
 /** With more unsent bytes than this, the session reads no more requests. */
 const highWaterBytes = 256 * KIB;
 
+/** Shared by all connections of the node. */
 export interface FrameWriterPorts {
-  /** Runs the action after the events that are ready now. */
-  readonly turn: (action: () => void) => void;
-  /** Shared by all connections of the node. */
+  readonly flushes: FlushQueue;
   readonly packer: FramePacker;
 }
 
@@ -20,9 +21,10 @@ export class FrameWriter {
   readonly #ports: FrameWriterPorts;
   /** Called with the bytes of pushes that were sent. */
   readonly #taken: (bytes: number) => void;
-  #parts: string[] = [];
+  #parts: Part[] = [];
   #pushBytes = 0;
   #scheduled = false;
+  #isUrgent = false;
   #paused = false;
   #waiting: (() => void)[] = [];
 
@@ -33,18 +35,29 @@ export class FrameWriter {
     socket.once('close', () => this.#wake());
   }
 
-  /** `part`: one encoded object. `pushBytes` are reported to `taken` once sent. */
-  write(part: string, pushBytes = 0): void {
+  /** `pushBytes` are reported to `taken` once sent. */
+  write(part: Part, pushBytes = 0): void {
     this.#parts.push(part);
     this.#pushBytes += pushBytes;
     if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#ports.turn(() => this.flush());
+    this.#ports.flushes.add(this, false);
+  }
+
+  /** For what the client waits for: the connection goes before those that only have events. */
+  answer(part: Part): void {
+    this.#parts.push(part);
+    if (this.#isUrgent) return;
+    this.#isUrgent = true;
+    this.#scheduled = true;
+    this.#ports.flushes.add(this, true);
   }
 
   flush(): void {
     this.#scheduled = false;
-    const [parts, pushBytes] = [this.#parts, this.#pushBytes];
+    this.#isUrgent = false;
+    const parts = this.#parts;
+    const pushBytes = this.#pushBytes;
     if (parts.length === 0) return;
     this.#parts = [];
     this.#pushBytes = 0;
@@ -70,14 +83,13 @@ export class FrameWriter {
   }
 
   /** Calls `taken` after the last frame, and so after all. */
-  #send({ texts, wire }: PackedFrames, taken: (error?: Error) => void): void {
+  #send(frames: PackedFrames, taken: (error?: Error | null) => void): void {
     const socket = this.#socket;
-    for (let at = 0; at < texts.length; at++) {
-      const last = at === texts.length - 1 ? taken : undefined;
-      const frame = wire?.[at];
-      if (frame !== undefined && socket.sendWire !== undefined) socket.sendWire(frame, last);
-      else socket.send(texts[at] ?? '', last);
-    }
+    const { texts } = frames;
+    if (socket.sendWire !== undefined) socket.sendWire(frames.wire, taken);
+    else
+      for (const [at, text] of texts.entries())
+        socket.send(text, at === texts.length - 1 ? taken : undefined);
   }
 
   #sent(pushBytes: number, error: Error | null): void {

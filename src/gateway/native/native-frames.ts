@@ -4,6 +4,7 @@ import type { CursorAdvance } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Hints } from '../../delivery/outbox.ts';
 import type { AmendmentPush, Push } from '../../delivery/ports.ts';
+import type { PlainMessage } from '../../protocol/compact-frames.ts';
 import type { Correlation, NativeEvent, NativeReply } from '../../protocol/native.ts';
 import { deletedAccountName, type Reply } from '../../protocol/requests.ts';
 import { changeNoticeOf, entryOf, noticeOf } from '../reads/entries.ts';
@@ -68,6 +69,14 @@ export function encodeMessage({ message, fromName, toName, state }: Push): strin
   const entry = entryOf(message, fromName, toName, state);
   // Concatenation avoids copying the entry of the most frequent frame.
   return `{"ev":"message",${JSON.stringify(entry).slice(1)}`;
+}
+
+/** Null unless the message is a text and nothing else. */
+export function plainMessageOf({ message, fromName: from, toName: to, state }: Push): PlainMessage | null {
+  const { conversation, sequence, index, number, replyTo, body, sentMs } = message;
+  if (body.kind !== 'text' || (body.via ?? body.manner ?? replyTo) !== null) return null;
+  if (Object.keys(state).length > 0) return null;
+  return { ev: 'message', conversation, sequence, index, from, to, number, text: body.text, sentMs };
 }
 
 export function encodeAmendment({ entry }: AmendmentPush): string {

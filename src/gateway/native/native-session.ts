@@ -2,99 +2,65 @@
  * The native protocol on one WebSocket: a hello, then concurrent requests, proposed in the order of their arrival, and pushes as fast as
  * the client reads. The last event gives the reason for closing.
  */
-import type { Clock, Timer } from '../../base/clock.ts';
-import { CodedError, type ErrorCode } from '../../base/errors.ts';
+import type { Timer } from '../../base/clock.ts';
+import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import type { Logger } from '../../base/logger.ts';
 import type { AccountId, Numbering } from '../../chat/vocabulary/types.ts';
-import type { ChatView } from '../../chat/vocabulary/view.ts';
-import type { AmendmentPush, Push, Sink } from '../../delivery/ports.ts';
-import type {
-  Correlation,
-  Hello,
-  NodeAddress,
-  NumberedRequest,
-  QueryRequest,
-} from '../../protocol/native.ts';
+import { isCompactFrame } from '../../protocol/compact-frames.ts';
+import type { Correlation, Hello, NumberedRequest, QueryRequest } from '../../protocol/native.ts';
 import { nativeVersion } from '../../protocol/native.ts';
-import { encodeNative, type NativeInput, parseNative } from '../../protocol/native-codec.ts';
+import { type NativeInput, parseNative } from '../../protocol/native-codec.ts';
 import type { Reply, Success } from '../../protocol/requests.ts';
 import type { Admission } from '../connections/address-limits.ts';
 import { ConnectionContext } from '../connections/context.ts';
-import type { Counters } from '../connections/counters.ts';
 import { refusalText } from '../connections/refusals.ts';
-import { type Delivery, Subscription } from '../connections/subscription.ts';
+import { Subscription } from '../connections/subscription.ts';
 import { readRejection, rejection } from '../requests/replies.ts';
 import { identityOf, scopeFault } from '../requests/scopes.ts';
-import type { Service } from '../requests/service.ts';
 import { hashSecret, isSameSecret } from '../secrets/identifiers.ts';
-import type { FramePacker } from './frame-packer.ts';
 import { FrameWriter, writePages } from './frame-writer.ts';
 import { InFlightLimit } from './in-flight-limit.ts';
-import { LoadNotice } from './load-notice.ts';
-import {
-  type ClosingCode,
-  causeOf,
-  closeCodeOf,
-  encodeAmendment,
-  encodeMessage,
-  hintsOf,
-  replyFor,
-  staleMarkOf,
-  textOf,
-} from './native-frames.ts';
+import type { NativeDependencies } from './native-dependencies.ts';
+import { type ClosingCode, causeOf, closeCodeOf, hintsOf, staleMarkOf, textOf } from './native-frames.ts';
+import { NativeOutput } from './native-output.ts';
 import type { NativeSocket } from './native-socket.ts';
 import { NativeWatch } from './native-watch.ts';
-import { ReaderProgress } from './reader-progress.ts';
-
-export interface NativeDependencies {
-  readonly service: Service;
-  readonly delivery: Delivery;
-  readonly view: ChatView;
-  readonly counters: Counters;
-  readonly logger: Logger;
-  readonly clock: Clock;
-  /** Null in a simulation. */
-  readonly address: string | null;
-  readonly admission: Admission;
-  readonly node: number;
-  readonly nodes: () => readonly NodeAddress[];
-  readonly leader: () => number | null;
-  /** Time limit for the hello. Long, since clients keep one connection without it in reserve. */
-  readonly helloMs: number;
-  readonly packer: FramePacker;
-  /** Runs the action after the events that are ready now; objects written until then share frames. */
-  readonly turn: (action: () => void) => void;
-}
 
 /** Time limit for the closing handshake. */
 const closeMs = 2_000;
 
-export class NativeSession implements Sink {
+export class NativeSession {
   readonly #socket: NativeSocket;
   readonly #dependencies: NativeDependencies;
+  readonly #admission: Admission;
   readonly #writer: FrameWriter;
-  readonly #progress: ReaderProgress;
+  readonly #output: NativeOutput;
   readonly #watch: NativeWatch;
   #state: 'awaiting-hello' | 'authenticating' | 'open' | 'draining' | 'closing' = 'awaiting-hello';
   #context: ConnectionContext;
   #secretHash = '';
   #subscription: Subscription | null = null;
   #unsubscribe: () => void = () => undefined;
-  /** Received between hello and welcome. */
-  #early: NativeInput[] = [];
+  /** Requests and replies that wait for the welcome. */
+  #early: (() => void)[] = [];
   /** The account whose connection is counted: a guest's is deleted after its last connection. */
   #held: AccountId | null = null;
   readonly #inFlight = new InFlightLimit(limits.inFlightPerSession);
-  readonly #load = new LoadNotice();
-  #timer: Timer;
+  #timer: Timer | null;
 
-  constructor(socket: NativeSocket, dependencies: NativeDependencies) {
+  /** `address` is null in a simulation. */
+  constructor(
+    socket: NativeSocket,
+    dependencies: NativeDependencies,
+    address: string | null,
+    admission: Admission,
+  ) {
+    this.#admission = admission;
     this.#socket = socket;
     this.#dependencies = dependencies;
-    this.#progress = new ReaderProgress(dependencies.view, dependencies.delivery.cursors);
-    this.#context = new ConnectionContext(null, dependencies.address);
+    this.#context = new ConnectionContext(null, address);
     this.#writer = new FrameWriter(socket, dependencies, (bytes) => this.#subscription?.outbox.taken(bytes));
+    this.#output = new NativeOutput(this.#writer, dependencies, this);
     this.#watch = new NativeWatch(this.#writer, dependencies.delivery.watchers);
     this.#timer = dependencies.clock.after(dependencies.helloMs, () => this.close('IDLE'));
     dependencies.counters.nativeConnections += 1;
@@ -110,7 +76,7 @@ export class NativeSession implements Sink {
   /** Sends the reason, then closes. Idempotent. */
   close(code: ClosingCode, text: string = textOf(code)): void {
     if (this.#state === 'closing') return;
-    if (this.#state !== 'draining') this.#write({ ev: 'closing', code, text });
+    if (this.#state !== 'draining') this.#output.write({ ev: 'closing', code, text });
     this.#state = 'closing';
     this.#unsubscribe();
     this.#watch.set(null);
@@ -118,51 +84,18 @@ export class NativeSession implements Sink {
     // The client's part of the closing handshake has to be read.
     this.#socket.resume();
     this.#socket.close(closeCodeOf(code), code);
-    this.#timer.cancel();
+    this.#timer?.cancel();
     this.#timer = this.#dependencies.clock.after(closeMs, () => this.#socket.terminate());
   }
 
   /** For a node that stops: announces it, answers running requests, ignores new ones, then closes. */
   async leave(): Promise<void> {
     if (this.#state === 'open') {
-      this.#write({ ev: 'closing', code: 'GOING_AWAY', text: textOf('GOING_AWAY') });
+      this.#output.write({ ev: 'closing', code: 'GOING_AWAY', text: textOf('GOING_AWAY') });
       this.#state = 'draining';
       await this.#inFlight.idle();
     }
     this.close('GOING_AWAY');
-  }
-
-  get lags(): boolean {
-    return this.#writer.lags;
-  }
-
-  push(push: Push): number {
-    push.forms.native ??= encodeMessage(push);
-    this.#progress.pushed(push);
-    return this.#pushPart(push.forms.native);
-  }
-
-  amended(push: AmendmentPush): number {
-    push.forms.native ??= encodeAmendment(push);
-    return this.#pushPart(push.forms.native);
-  }
-
-  #pushPart(part: string): number {
-    const bytes = Buffer.byteLength(part);
-    this.#writer.write(part, bytes);
-    this.#dependencies.counters.pushes += 1;
-    return bytes;
-  }
-
-  caughtUp(index: number): void {
-    this.#write({ ev: 'caught-up', index });
-  }
-
-  cut(code: ErrorCode, cause?: unknown): void {
-    const { counters, logger } = this.#dependencies;
-    if (code === 'SLOW_READER') counters.slowReaders += 1;
-    else logger.error({ code, cause: causeOf(cause) }, 'delivery stopped');
-    this.close(code);
   }
 
   #receive(data: unknown, isBinary: boolean): void {
@@ -171,13 +104,10 @@ export class NativeSession implements Sink {
       this.close('BAD_REQUEST', 'Frames are text.');
       return;
     }
-    for (const input of parseNative(data.toString())) this.#handle(input);
-    if (this.#state === 'open') this.#announceLoad();
-  }
-
-  #announceLoad(): void {
-    const notice = this.#load.next(this.#dependencies.counters.nativeConnections);
-    if (notice !== null) this.#write(notice);
+    const frame = data.toString();
+    this.#output.isCompact ||= isCompactFrame(frame);
+    for (const input of parseNative(frame)) this.#handle(input);
+    if (this.#state === 'open') this.#output.announceLoad();
   }
 
   #handle(input: NativeInput): void {
@@ -191,25 +121,37 @@ export class NativeSession implements Sink {
         else this.close('BAD_REQUEST', 'The first request is hello.');
         return;
       case 'authenticating':
-        this.#early.push(input);
-        if (this.#early.length > limits.inFlightPerSession) this.close('TOO_MANY_IN_FLIGHT');
+        this.#handleEarly(input);
         return;
       case 'open':
         this.#run(input);
     }
   }
 
-  async #greet(hello: Hello): Promise<void> {
-    this.#state = 'authenticating';
-    this.#timer.cancel();
+  /** Messages of a known session are proposed at once, since `apply` checks the session again: a failover saves a round trip. */
+  #handleEarly(input: NativeInput): void {
+    const isMessage = input.kind === 'request' && input.request.op === 'send';
+    if (isMessage && this.#early.length === 0 && this.#context.identity !== null) {
+      this.#run(input);
+      return;
+    }
     // Reads nothing more from a client that is not authenticated.
     this.#socket.pause();
+    this.#early.push(() => this.#handle(input));
+    if (this.#early.length > limits.inFlightPerSession) this.close('TOO_MANY_IN_FLIGHT');
+  }
+
+  async #greet(hello: Hello): Promise<void> {
+    this.#state = 'authenticating';
+    this.#timer?.cancel();
+    this.#timer = null;
     if (hello.v !== nativeVersion) {
       this.close('BAD_REQUEST', `This node speaks version ${nativeVersion} of the protocol.`);
       return;
     }
-    this.#context = new ConnectionContext(hello.session, this.#dependencies.address);
+    this.#context = new ConnectionContext(hello.session, this.#context.address);
     this.#secretHash = hashSecret(hello.secret);
+    this.#identify(hello);
     try {
       // Learns of sessions that ended on another node.
       await this.#dependencies.service.barrier();
@@ -224,38 +166,45 @@ export class NativeSession implements Sink {
     return this.#state === 'closing';
   }
 
-  #welcome(hello: Hello): void {
-    const { view, node, nodes, leader } = this.#dependencies;
+  /** Sets the identity by this node's state. False: wrong secret. */
+  #identify(hello: Hello): boolean {
+    const { view } = this.#dependencies;
     const session = view.session(hello.session);
-    if (session !== undefined && !isSameSecret(session.secretHash, this.#secretHash)) {
+    const isOwn = session !== undefined && isSameSecret(session.secretHash, this.#secretHash);
+    this.#context.identity = isOwn ? identityOf(view, session) : null;
+    return isOwn || session === undefined;
+  }
+
+  #welcome(hello: Hello): void {
+    const { view, node, cluster } = this.#dependencies;
+    if (!this.#identify(hello)) {
       this.close('DENIED', 'Wrong secret for this session.');
       return;
     }
-    const identity = session === undefined ? null : identityOf(view, session);
-    this.#context.identity = identity;
-    const { limit } = this.#dependencies.admission;
+    const { identity } = this.#context;
+    const { limit } = this.#admission;
     if (identity === null && limit !== null) {
       this.close('RATE_LIMITED', refusalText(limit));
       return;
     }
-    if (identity !== null) this.#dependencies.admission.loggedIn();
-    this.#write({
+    if (identity !== null) this.#admission.loggedIn();
+    this.#output.answer({
       ev: 'welcome',
       v: nativeVersion,
       node,
-      leader: leader(),
-      nodes: nodes(),
+      ...cluster(),
       user: identity?.name ?? null,
-      highest: session?.highest ?? 0,
+      highest: view.session(hello.session)?.highest ?? 0,
+      compact: true,
     });
     this.#state = 'open';
-    this.#announceLoad();
+    this.#output.announceLoad();
     this.#hold();
     this.#socket.resume();
     this.#subscribe(hello.after ?? null);
     const early = this.#early;
     this.#early = [];
-    for (const input of early) this.#handle(input);
+    for (const resume of early) resume();
   }
 
   #run(input: NativeInput): void {
@@ -271,13 +220,15 @@ export class NativeSession implements Sink {
         this.close('BAD_REQUEST', 'hello comes once.');
         return;
       case 'ping':
-        this.#write({ ev: 'pong' });
+        this.#output.answer({ ev: 'pong' });
         return;
       case 'ack':
-        this.#withReader((account) => this.#progress.acknowledged(account, request.index));
+        this.#withReader((account) => this.#output.progress.acknowledged(account, request.index));
         return;
       case 'read':
-        this.#withReader((account) => this.#progress.read(account, request.conversation, request.sequence));
+        this.#withReader((account) =>
+          this.#output.progress.read(account, request.conversation, request.sequence),
+        );
         return;
       default:
         this.#ask(request);
@@ -304,9 +255,10 @@ export class NativeSession implements Sink {
 
   #changed(value: Success): void {
     const { op } = value;
-    if (value.op === 'watch') this.#withReader((account) => this.#watch.set(value.on ? account : null));
+    if (value.op === 'watch')
+      this.#withReader((account) => this.#watch.set(value.on ? account : null, value.contacts));
     if (op === 'login') {
-      this.#dependencies.admission.loggedIn();
+      this.#admission.loggedIn();
       this.#hold();
       this.#subscribe(null);
     }
@@ -362,9 +314,16 @@ export class NativeSession implements Sink {
       return;
     }
     const { account } = identity;
-    if (after !== null) this.#progress.resumed(account, after);
-    const hints = hintsOf(view, (event) => this.#write(event));
-    const subscription = new Subscription(delivery, { account, session, after, sink: this, hints, ended });
+    if (after !== null) this.#output.progress.resumed(account, after);
+    const hints = hintsOf(view, (event) => this.#output.write(event));
+    const subscription = new Subscription(delivery, {
+      account,
+      session,
+      after,
+      sink: this.#output,
+      hints,
+      ended,
+    });
     this.#subscription = subscription;
     this.#unsubscribe = () => subscription.close();
   }
@@ -377,23 +336,23 @@ export class NativeSession implements Sink {
   }
 
   #reply(correlation: Correlation, reply: Reply): void {
+    if (this.#state === 'authenticating') {
+      this.#early.push(() => this.#reply(correlation, reply));
+      return;
+    }
     if (reply.kind === 'rejection') this.#dependencies.counters.rejections += 1;
-    if (!this.#closed) this.#write(replyFor(correlation, reply));
-  }
-
-  #write(frame: Parameters<typeof encodeNative>[0]): void {
-    for (const part of encodeNative(frame)) this.#writer.write(part);
+    if (!this.#closed) this.#output.reply(correlation, reply);
   }
 
   #release(): void {
     this.#state = 'closing';
-    this.#timer.cancel();
+    this.#timer?.cancel();
     this.#early = [];
     this.#unsubscribe();
     this.#watch.set(null);
     if (this.#held !== null) this.#dependencies.service.accounts.release(this.#held);
     this.#held = null;
-    this.#dependencies.admission.closed();
+    this.#admission.closed();
     this.#dependencies.counters.nativeConnections -= 1;
   }
 }

@@ -7,8 +7,8 @@ export interface NativeSocket {
   /** Bytes that are queued and not yet sent. */
   readonly bufferedAmount: number;
   send(frame: string, taken?: (error?: Error) => void): void;
-  /** Sends an encoded frame with its header. Absent in simulations. */
-  sendWire?(frame: Uint8Array, taken?: (error?: Error) => void): void;
+  /** Sends encoded frames with their headers. Absent in simulations. */
+  sendWire?(frames: Uint8Array, taken: (error?: Error | null) => void): void;
   /** No further frames are read until `resume`. */
   pause(): void;
   resume(): void;

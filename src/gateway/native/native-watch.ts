@@ -17,6 +17,7 @@ export class NativeWatch implements Watcher {
   #account: AccountId = 0;
   #end: (() => void) | null = null;
   #missed = false;
+  #wantsContacts = false;
 
   constructor(writer: EventWriter, watchers: Watchers) {
     this.#writer = writer;
@@ -27,12 +28,17 @@ export class NativeWatch implements Watcher {
     return this.#account;
   }
 
+  get wantsContacts(): boolean {
+    return this.#wantsContacts;
+  }
+
   /** Starts or restarts watching for an account; null stops. */
-  set(account: AccountId | null): void {
+  set(account: AccountId | null, wantsContacts = false): void {
     this.#end?.();
     this.#end = null;
     if (account === null) return;
     this.#account = account;
+    this.#wantsContacts = wantsContacts;
     this.#end = this.#watchers.watch(this);
   }
 

@@ -1,4 +1,6 @@
 /** Converts a native client's acknowledged log indexes and read marks to the delivery cursors of its account. */
+
+import { firstAbove } from '../../base/sorted.ts';
 import type { AccountId, ConversationId } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Cursors } from '../../delivery/cursors.ts';
@@ -44,48 +46,43 @@ export class ReaderProgress {
   }
 }
 
-interface Sent {
-  readonly index: number;
-  readonly conversation: ConversationId;
-  readonly sequence: number;
-}
-
 /** Above it, only the newest message of each conversation is remembered: its cursor then moves later, never too early. */
 const sentMessages = 4_096;
 
 /** Remembers which message was sent with which log index until the client acknowledges it. */
 export class Acknowledgements {
-  /** Ascending by index. */
-  #sent: Sent[] = [];
-  #from = 0;
+  /** Parallel, ascending by index. An object for each message would live long enough to burden the garbage collector. */
+  #indexes: number[] = [];
+  #conversations: ConversationId[] = [];
+  #sequences: number[] = [];
 
   /** `index` must not decrease. */
   note(index: number, conversation: ConversationId, sequence: number): void {
-    this.#sent.push({ index, conversation, sequence });
-    if (this.#sent.length - this.#from > sentMessages) this.#coarsen();
+    this.#indexes.push(index);
+    this.#conversations.push(conversation);
+    this.#sequences.push(sequence);
+    if (this.#indexes.length > sentMessages) this.#coarsen();
   }
 
   /** Highest newly acknowledged sequence of each conversation. */
   acknowledge(index: number): ReadonlyMap<ConversationId, number> {
+    const count = firstAbove(this.#indexes, (sent) => sent > index);
+    this.#indexes.splice(0, count);
+    const sequences = this.#sequences.splice(0, count);
     const reached = new Map<ConversationId, number>();
-    for (; this.#from < this.#sent.length; this.#from++) {
-      const sent = this.#sent[this.#from];
-      if (sent === undefined || sent.index > index) break;
-      reached.set(sent.conversation, Math.max(sent.sequence, reached.get(sent.conversation) ?? 0));
-    }
-    if (2 * this.#from >= this.#sent.length) this.#trim();
+    // Sequences ascend within a conversation.
+    this.#conversations.splice(0, count).forEach((conversation, at, all) => {
+      if (conversation !== all[at + 1]) reached.set(conversation, sequences[at] ?? 0);
+    });
     return reached;
   }
 
-  #trim(): void {
-    this.#sent = this.#sent.slice(this.#from);
-    this.#from = 0;
-  }
-
   #coarsen(): void {
-    this.#trim();
-    const newest = new Map(this.#sent.map((sent) => [sent.conversation, sent]));
-    const kept = [...newest.values()].sort((a, b) => a.index - b.index);
-    this.#sent = kept.slice(-sentMessages / 2);
+    const newest = new Map(this.#conversations.map((conversation, at) => [conversation, at]));
+    const kept = new Set([...newest.values()].sort((a, b) => a - b).slice(-sentMessages / 2));
+    const isKept = (_value: unknown, at: number): boolean => kept.has(at);
+    this.#indexes = this.#indexes.filter(isKept);
+    this.#conversations = this.#conversations.filter(isKept);
+    this.#sequences = this.#sequences.filter(isKept);
   }
 }

@@ -31,8 +31,8 @@ export class WireSocket implements NativeSocket {
     this.#socket.send(frame, taken);
   }
 
-  sendWire(frame: Uint8Array, taken?: (error?: Error) => void): void {
-    this.#stream.write(frame, (error) => taken?.(error ?? undefined));
+  sendWire(frames: Uint8Array, taken: (error?: Error | null) => void): void {
+    this.#stream.write(frames, taken);
   }
 
   pause(): void {

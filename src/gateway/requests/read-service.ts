@@ -86,7 +86,7 @@ export class ReadService {
         return tokens.list(account);
       // The connection itself subscribes.
       case 'watch':
-        return { op: 'watch', on: request.on ?? true };
+        return { op: 'watch', on: request.on ?? true, ...(request.contacts === true && { contacts: true }) };
       case 'typing': {
         const conversation = history.conversation(account, request.with);
         if (conversation !== null) this.#options.watchers.typing(account, conversation.id);

@@ -101,10 +101,10 @@ export const peopleReads = {
       errors: ['AUTH_REQUIRED'],
     },
   },
-  /** To be told on this connection who comes and goes, and who is typing. `on` false: no more. */
+  /** To be told on this connection who comes and goes, and who is typing. `on` false: no more. `contacts`: only of those who share a small conversation. */
   watch: {
     scope: 'read',
-    fields: { on: Type.Optional(flag), ...staleness },
-    answer: { on: flag },
+    fields: { on: Type.Optional(flag), contacts: Type.Optional(flag), ...staleness },
+    answer: { on: flag, contacts: Type.Optional(flag) },
   },
 } as const satisfies Record<string, Operation>;

@@ -116,6 +116,17 @@ t.test('tls: plain text on a TLS port is closed without a response and counted (
   t.equal(await metric(node.httpPort, ca, 'conclave_tls_handshakes_failed_total'), 2);
 });
 
+t.test('tls: a client that leaves before its first byte is a failed handshake', async (t) => {
+  const { node, ca } = await start(t);
+  for (const port of [node.chatPort, node.httpPort]) {
+    for (const leave of ['end', 'resetAndDestroy'] as const) {
+      const socket = connectPlain({ host: '127.0.0.1', port }, () => socket[leave]());
+      await new Promise((resolve) => socket.once('close', resolve));
+    }
+  }
+  t.equal(await metric(node.httpPort, ca, 'conclave_tls_handshakes_failed_total'), 4);
+});
+
 t.test('tls: only the ports that the configuration names accept plain text', async (t) => {
   const { node, ca } = await start(t, ['chat']);
   const socket = connectPlain({ host: '127.0.0.1', port: node.chatPort });

@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import fc from 'fast-check';
 import t from 'tap';
 import { WebSocket, WebSocketServer } from 'ws';
+import { FlushQueue, flushesPerTurn } from '../../../src/gateway/native/flush-queue.ts';
 import { FramePacker, wireForm } from '../../../src/gateway/native/frame-packer.ts';
 import { FrameWriter } from '../../../src/gateway/native/frame-writer.ts';
 import { WireSocket } from '../../../src/gateway/native/wire-socket.ts';
@@ -13,14 +14,13 @@ t.test('frames: repeated parts reuse their encoded frames with the same content'
   fc.assert(
     fc.property(fc.array(fc.array(part, { minLength: 1, maxLength: 4 }), { maxLength: 12 }), (all) => {
       const packer = new FramePacker();
-      return all.every((parts, at) => {
-        const { texts, wire } = packer.pack(parts);
-        const isRepeated = JSON.stringify(parts) === JSON.stringify(all[at - 1]);
-        const isWireCorrect = wire === null || JSON.stringify(wire) === JSON.stringify(texts.map(wireForm));
+      const packed = all.map((parts) => packer.pack(parts));
+      return packed.every(({ texts, wire }, at) => {
+        const isRepeated = JSON.stringify(all[at]) === JSON.stringify(all[at - 1]);
         return (
-          JSON.stringify(texts) === JSON.stringify(packNative(parts)) &&
-          isWireCorrect &&
-          isRepeated === (wire !== null)
+          JSON.stringify(texts) === JSON.stringify(packNative(all[at] ?? [])) &&
+          Buffer.concat(texts.map(wireForm)).equals(wire) &&
+          isRepeated === (wire === packed[at - 1]?.wire)
         );
       });
     }),
@@ -29,7 +29,7 @@ t.test('frames: repeated parts reuse their encoded frames with the same content'
   t.equal(new FramePacker().pack([]).texts.length, 0);
 });
 
-t.test('frames: arrive unchanged and in order at every size, sent as text or already encoded', async (t) => {
+t.test('frames: arrive unchanged and in order at every size, new or reused', async (t) => {
   const server = createServer();
   const sockets = new WebSocketServer({ server, perMessageDeflate: false });
   t.teardown(() => server.close());
@@ -49,14 +49,17 @@ t.test('frames: arrive unchanged and in order at every size, sent as text or alr
   const packer = new FramePacker();
   const waiting: (() => void)[] = [];
   let taken = 0;
-  const writer = new FrameWriter(socket, { packer, turn: (action) => waiting.push(action) }, (bytes) => {
-    taken += bytes;
-  });
+  const writer = new FrameWriter(
+    socket,
+    { packer, flushes: new FlushQueue((action) => waiting.push(action)) },
+    (bytes) => {
+      taken += bytes;
+    },
+  );
   const sizes = [0, 1, 123, 124, 125, 126, 1_000, 65_530, 65_533, 65_534];
   const expected: string[] = [];
   for (const size of sizes) {
     const part = JSON.stringify('x'.repeat(size));
-    // The first frame is sent as text, the repeated one in its encoded form.
     for (let again = 0; again < 2; again++) {
       writer.write(part, 1);
       for (const action of waiting.splice(0)) action();
@@ -72,4 +75,16 @@ t.test('frames: arrive unchanged and in order at every size, sent as text or alr
   t.equal(taken, expected.length);
   socket.close(1000, 'done');
   t.equal(await closed, 1000);
+});
+
+t.test('frames: a turn flushes few connections, and those with a reply first', async (t) => {
+  const turns: (() => void)[] = [];
+  const queue = new FlushQueue((action) => turns.push(action));
+  const flushed: number[] = [];
+  const readers = Array.from({ length: 1_000 }, (_, at) => at);
+  for (const at of [...readers, -1]) queue.add({ flush: () => flushed.push(at) }, at < 0);
+  turns.shift()?.();
+  t.equal(flushed.length, 1 + flushesPerTurn);
+  while (turns.length > 0) turns.shift()?.();
+  t.same(flushed, [-1, ...readers]);
 });

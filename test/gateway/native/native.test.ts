@@ -425,3 +425,32 @@ t.test('native: sends presence and typing events from all nodes, only to clients
   t.notOk(kim.received.some(({ ev }) => ev === 'presence' || ev === 'typing'));
   jan.close();
 });
+
+t.test(
+  'native: a message behind the hello of a known session is proposed before the welcome, and answered after it',
+  async (t) => {
+    const credentials = newSession();
+    (await NativeClient.join(one.httpPort, 'early', credentials)).close();
+    const { machine } = one.engine;
+    const sent = () => machine.sentBy(machine.accountByName('early')?.id ?? 0);
+    const barriers: (() => void)[] = [];
+    t.capture(one.engine, 'barrier', () => new Promise<void>((resolve) => barriers.push(resolve)));
+    const resume = async (secret: string, n: number) => {
+      const client = await NativeClient.open(one.httpPort);
+      t.teardown(() => client.close());
+      client.send([
+        { op: 'hello', v: 1, ...credentials, secret },
+        { op: 'send', to: 'early', text: 'hi', n, low: 3 },
+      ]);
+      return client;
+    };
+    const stranger = await resume(newSession().secret, 4);
+    const client = await resume(credentials.secret, 3);
+    await until(() => barriers.length >= 2 && sent() === 1);
+    for (const pass of barriers) pass();
+    await until(() => client.received.some((frame) => frame.n === 3 && frame.ok === true));
+    t.match(client.received[0], { ev: 'welcome', user: 'early' });
+    t.match(await stranger.next((frame) => frame.ev === 'closing'), { code: 'DENIED' });
+    t.equal(sent(), 1);
+  },
+);

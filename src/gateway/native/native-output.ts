@@ -1,0 +1,89 @@
+import type { ErrorCode } from '../../base/errors.ts';
+import type { AmendmentPush, Push, Sink } from '../../delivery/ports.ts';
+import type { Part } from '../../protocol/compact-frames.ts';
+import type { Correlation, NativeFrame } from '../../protocol/native.ts';
+import { encodeNative } from '../../protocol/native-codec.ts';
+import type { Reply } from '../../protocol/requests.ts';
+import type { FrameWriter } from './frame-writer.ts';
+import { LoadNotice } from './load-notice.ts';
+import type { NativeDependencies } from './native-dependencies.ts';
+import { causeOf, encodeAmendment, encodeMessage, plainMessageOf, replyFor } from './native-frames.ts';
+import { ReaderProgress } from './reader-progress.ts';
+
+/** Estimate for a message in a compact frame, without its text. */
+const plainMessageBytes = 64;
+
+interface Connection {
+  close(code: ErrorCode): void;
+}
+
+export class NativeOutput implements Sink {
+  readonly progress: ReaderProgress;
+  /** The client has sent a compact frame. */
+  isCompact = false;
+  readonly #writer: FrameWriter;
+  readonly #dependencies: NativeDependencies;
+  readonly #connection: Connection;
+  readonly #load = new LoadNotice();
+
+  constructor(writer: FrameWriter, dependencies: NativeDependencies, connection: Connection) {
+    this.progress = new ReaderProgress(dependencies.view, dependencies.delivery.cursors);
+    this.#writer = writer;
+    this.#dependencies = dependencies;
+    this.#connection = connection;
+  }
+
+  get lags(): boolean {
+    return this.#writer.lags;
+  }
+
+  write(frame: NativeFrame): void {
+    for (const part of encodeNative(frame)) this.#writer.write(part);
+  }
+
+  answer(frame: NativeFrame): void {
+    for (const part of encodeNative(frame)) this.#writer.answer(part);
+  }
+
+  reply(correlation: Correlation, reply: Reply): void {
+    if (this.isCompact && reply.kind === 'receipt' && reply.value.op === 'send' && 'n' in correlation) {
+      this.#writer.answer({ n: correlation.n, ok: true, value: reply.value });
+    } else this.answer(replyFor(correlation, reply));
+  }
+
+  announceLoad(): void {
+    const notice = this.#load.next(this.#dependencies.counters.nativeConnections);
+    if (notice !== null) this.write(notice);
+  }
+
+  push(push: Push): number {
+    this.progress.pushed(push);
+    const plain = this.isCompact ? plainMessageOf(push) : null;
+    if (plain !== null) return this.#pushPart(plain, plainMessageBytes + plain.text.length);
+    push.forms.native ??= encodeMessage(push);
+    return this.#pushPart(push.forms.native, Buffer.byteLength(push.forms.native));
+  }
+
+  amended(push: AmendmentPush): number {
+    push.forms.native ??= encodeAmendment(push);
+    return this.#pushPart(push.forms.native, Buffer.byteLength(push.forms.native));
+  }
+
+  caughtUp(index: number): void {
+    this.write({ ev: 'caught-up', index });
+  }
+
+  cut(code: ErrorCode, cause?: unknown): void {
+    const { counters, logger } = this.#dependencies;
+    if (code === 'SLOW_READER') counters.slowReaders += 1;
+    else logger.error({ code, cause: causeOf(cause) }, 'delivery stopped');
+    this.#connection.close(code);
+  }
+
+  #pushPart(part: Part, bytes: number): number {
+    this.announceLoad();
+    this.#writer.write(part, bytes);
+    this.#dependencies.counters.pushes += 1;
+    return bytes;
+  }
+}
