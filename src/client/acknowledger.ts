@@ -1,5 +1,6 @@
 /** Sends read marks and the acknowledgement of delivered messages, batched. Whatever a lost connection may have swallowed is sent again. */
 import type { Clock } from '../base/clock.ts';
+import type { Random } from '../base/prng.ts';
 
 const batchMs = 100;
 /** Above this, unsent read marks are dropped; the next mark of a conversation covers the earlier ones. */
@@ -10,6 +11,9 @@ export interface AcknowledgerOptions {
   /** Log index of the last message that the handler finished. */
   readonly handledIndex: () => number;
   readonly send: (parts: readonly string[]) => void;
+  /** How much longer a crowded node would like acknowledgements to be collected. */
+  readonly slackMs: () => number;
+  readonly random: Random;
   readonly isReady: () => boolean;
   /** Call `flush` at this time. */
   readonly wake: (atMs: number) => void;
@@ -20,6 +24,8 @@ export class Acknowledger {
   /** Unsent read marks: conversation → sequence. */
   #readMarks = new Map<string, number>();
   #sentIndex = 0;
+  #promptIndex = 0;
+  #isPostponed = false;
   #flushAtMs: number | null = null;
 
   constructor(options: AcknowledgerOptions) {
@@ -35,22 +41,29 @@ export class Acknowledger {
     this.#readMarks.set(conversation, sequence);
     if (this.#readMarks.size >= maxReadMarks) this.flush();
     if (this.#readMarks.size >= maxReadMarks) this.#readMarks.clear();
-    this.#schedule();
+    this.#schedule(false);
+  }
+
+  /** The sender of the message at this log index sees when it is delivered. */
+  expectPromptly(index: number): void {
+    this.#promptIndex = index;
   }
 
   messageHandled(): void {
-    if (this.#options.handledIndex() > this.#sentIndex) this.#schedule();
+    if (this.#options.handledIndex() > this.#sentIndex) this.#schedule(this.#promptIndex <= this.#sentIndex);
   }
 
   /** The session continues on a new connection: the last acknowledgement may not have arrived. */
   resumed(): void {
     this.#sentIndex = 0;
-    if (this.#options.handledIndex() > 0 || this.#readMarks.size > 0) this.#schedule();
+    if (this.#options.handledIndex() > 0 || this.#readMarks.size > 0)
+      this.#schedule(this.#readMarks.size === 0);
   }
 
   /** Another session begins. */
   reset(): void {
     this.#readMarks.clear();
+    this.#promptIndex = 0;
     this.#sentIndex = 0;
     this.#flushAtMs = null;
   }
@@ -70,9 +83,13 @@ export class Acknowledger {
     if (parts.length > 0) this.#options.send(parts);
   }
 
-  #schedule(): void {
-    if (this.#flushAtMs !== null) return;
-    this.#flushAtMs = this.#options.clock.monotonicMs() + batchMs;
-    this.#options.wake(this.#flushAtMs);
+  #schedule(mayWait: boolean): void {
+    if (this.#flushAtMs !== null && (mayWait || !this.#isPostponed)) return;
+    const { clock, random, slackMs, wake } = this.#options;
+    this.#isPostponed = mayWait && slackMs() > 0;
+    // Random, since the members of a group receive a message at the same time.
+    const extraMs = this.#isPostponed ? random.below(2 * slackMs()) : 0;
+    this.#flushAtMs = clock.monotonicMs() + batchMs + extraMs;
+    wake(this.#flushAtMs);
   }
 }

@@ -3,6 +3,7 @@
  * the node and handles failover.
  */
 
+import { isGroupAddress } from '../base/addresses.ts';
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { NativeEvent, NativeFrame, Welcome } from '../protocol/native.ts';
@@ -63,7 +64,7 @@ export class Client extends ClientRequests {
   /** Logins answered, over all sessions. */
   #logins = 0;
   /** Each new connection must subscribe to presence again. */
-  #isWatching = false;
+  #watch: ClientRequest | null = null;
   #isReplacingSession = false;
   #isSendScheduled = false;
   #caughtUpWaiters: (() => void)[] = [];
@@ -97,6 +98,8 @@ export class Client extends ClientRequests {
       clock,
       handledIndex: () => this.#inbox.handled,
       isReady: () => this.#connector.isReady,
+      slackMs: () => this.#connector.slackMs,
+      random,
       send: (parts) => this.#connector.send(parts, 'end-of-turn'),
       wake: (atMs) => this.#wake(atMs),
     });
@@ -242,7 +245,7 @@ export class Client extends ClientRequests {
       this.#user = reply.value.user;
       this.#logins += 1;
     }
-    if (reply.value.op === 'watch') this.#isWatching = reply.value.on;
+    if (reply.value.op === 'watch') this.#watch = reply.value.on ? request : null;
     if ((request.op !== 'logout' && request.op !== 'delete') || this.#isReplacingSession) return;
     this.#token = null;
     this.#replaceSession();
@@ -290,7 +293,7 @@ export class Client extends ClientRequests {
     this.#session = newSession(this.#secrets);
     this.#isAdopted = false;
     this.#user = null;
-    this.#isWatching = false;
+    this.#watch = null;
     this.#inbox.reset(undefined);
     this.#acknowledger.reset();
     this.#isReplacingSession = true;
@@ -325,7 +328,7 @@ export class Client extends ClientRequests {
     if (welcome.user !== null) {
       this.#user = welcome.user;
       this.#inbox.deliveryBegins();
-      if (this.#isWatching) void this.watch();
+      if (this.#watch !== null) void this.request(this.#watch);
       this.#statusListeners.emit({ kind: 'resumed', node: welcome.node, user: welcome.user });
       this.#acknowledger.resumed();
     } else if (this.#token !== null) {
@@ -341,6 +344,7 @@ export class Client extends ClientRequests {
       else if (effect === 'unserved') this.#connector.tryAnotherNode();
       this.#scheduleSend();
     } else if (frame.ev === 'message') {
+      if (!isGroupAddress(frame.to)) this.#acknowledger.expectPromptly(frame.index);
       this.#inbox.receiveMessage(frame);
     } else if (frame.ev === 'amended') {
       const { ev: _ev, ...entry } = frame;
@@ -362,6 +366,7 @@ export class Client extends ClientRequests {
   #host(): ConnectorHost {
     return {
       hello: () => encodeHello(this.#session, this.#inbox.received, this.#name),
+      interrupted: () => (this.#user === null ? [] : this.#queue.interrupted()),
       loginCount: () => this.#logins,
       welcomed: (welcome) => this.#welcomed(welcome),
       disconnected: () => this.#queue.disconnected(this.#clock.monotonicMs()),

@@ -9,6 +9,7 @@
  */
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/prng.ts';
+import type { Part } from '../protocol/compact-frames.ts';
 import type { NativeEvent, NativeFrame, Welcome } from '../protocol/native.ts';
 import type { ConnectorHost } from './connector-host.ts';
 import { LeaderMove } from './leader-move.ts';
@@ -18,7 +19,7 @@ import type { Dialer } from './ports.ts';
 import { Rotation } from './rotation.ts';
 import { backOffMs, type Server, type ServerPool } from './server-pool.ts';
 import { Standby } from './standby.ts';
-import { timings } from './timings.ts';
+import { returnDelayMs, timings } from './timings.ts';
 
 export interface ConnectorOptions {
   readonly pool: ServerPool;
@@ -74,6 +75,10 @@ export class Connector {
     return this.#active?.node ?? null;
   }
 
+  get slackMs(): number {
+    return this.#active?.slackMs ?? 0;
+  }
+
   get isReady(): boolean {
     return this.#active !== null;
   }
@@ -83,7 +88,7 @@ export class Connector {
   }
 
   /** `now`: without waiting for the end of the turn. */
-  send(parts: readonly string[], when: 'now' | 'end-of-turn'): void {
+  send(parts: readonly Part[], when: 'now' | 'end-of-turn'): void {
     this.#active?.send(parts);
     if (when === 'now') this.#active?.flush();
   }
@@ -188,7 +193,10 @@ export class Connector {
   }
 
   #sendHello(link: Link): void {
-    link.sendHello(this.#host.hello(), this.#host.loginCount());
+    link.sendHello(
+      [this.#host.hello(), ...(this.#active === null ? this.#host.interrupted() : [])],
+      this.#host.loginCount(),
+    );
   }
 
   #dial(server: Server): Link {
@@ -243,8 +251,8 @@ export class Connector {
     const planned = this.#isPlanned;
     this.#isPlanned = false;
     this.#host.status({ kind: 'connected', node: welcome.node, leader: welcome.leader, planned });
-    this.#setCrowd(link, 0);
     this.#host.welcomed(welcome);
+    this.#setCrowd(link, 0);
   }
 
   #replaceActive(old: Link, now: number): void {
@@ -297,16 +305,16 @@ export class Connector {
       case 'GOING_AWAY':
       case 'TOO_MANY_CONNECTIONS':
       case 'BUSY':
-        link.isClosing = true;
+        link.closingCode = code;
         this.#pool.avoid(link.server, now, timings.avoidMs);
-        if (link === this.#active) this.#connect();
+        if (link === this.#active) this.#connectAfter(this.#host.hasRequests() ? 0 : 1);
         return;
       case 'SLOW_READER':
       case 'IDLE':
-        link.isClosing = true;
+        link.closingCode = code;
         return;
       case 'SESSION_ENDED':
-        link.isClosing = true;
+        link.closingCode = code;
         if (link === this.#active) this.#host.sessionEnded();
         return;
       default:
@@ -323,7 +331,7 @@ export class Connector {
     } else if (link === this.#candidate) {
       this.#candidate = null;
       this.#pool.failed(link.server, now);
-      if (this.#needsConnection()) this.#connect();
+      if (this.#needsConnection()) this.#connectAfter(link.server.failures);
       this.#reportUnreachable(reason);
     } else if (link === this.#active) {
       this.#activeLost(link, reason, now);
@@ -342,7 +350,13 @@ export class Connector {
     this.#host.disconnected();
     if (!link.isClosing) this.#host.status({ kind: 'down', node: link.node ?? 0, reason });
     if (this.#shortConnections > 1) this.#planConnect(now + backOffMs(this.#shortConnections, this.#random));
-    else this.#connect();
+    else this.#connectAfter(this.#host.hasRequests() ? 0 : 1);
+  }
+
+  /** In a crowd, waits longer with each failure. */
+  #connectAfter(failures: number): void {
+    if (this.#crowd === 0 || failures === 0) this.#connect();
+    else this.#planConnect(this.#clock.monotonicMs() + returnDelayMs(this.#crowd, failures, this.#random));
   }
 
   #reportUnreachable(reason: string): void {
@@ -384,9 +398,12 @@ export class Connector {
     if (due !== null && now >= due) this.#rotate(active, now);
   }
 
-  #leaderlessDueMs({ leaderlessSinceMs }: Link): number | null {
+  #leaderlessDueMs({ leaderlessSinceMs, slackMs }: Link): number | null {
     if (leaderlessSinceMs === null || !this.#host.hasRequests()) return null;
-    return Math.max(leaderlessSinceMs + timings.leaderlessMs, this.#rotation.notBeforeMs);
+    return Math.max(
+      leaderlessSinceMs + timings.leaderlessMs + slackMs * timings.busySlackShare,
+      this.#rotation.notBeforeMs,
+    );
   }
 
   #rotate(active: Link, now: number): void {

@@ -4,6 +4,7 @@
  */
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
+import { isCompactFrame, jsonOf, type Part, packCompact, unpackCompact } from '../protocol/compact-frames.ts';
 import type { NativeFrame, Welcome } from '../protocol/native.ts';
 import type { Dialer, Socket } from './ports.ts';
 import type { Server } from './server-pool.ts';
@@ -24,7 +25,9 @@ export class Link {
   readonly #listener: LinkListener;
   readonly #socket: Socket;
   #state: 'dialling' | 'open' | 'closed' = 'dialling';
-  #outgoing: string[] = [];
+  #outgoing: Part[] = [];
+  /** Set once the client sends several messages at a time. Until then, people can read the frames. */
+  #isCompact = false;
   #flushQueued = false;
   /** Monotonic time of the last frame received. */
   receivedMs: number;
@@ -39,7 +42,7 @@ export class Link {
   leader: number | null = null;
   leaderlessSinceMs: number | null = null;
   /** The node announced that it will close this connection, so its end is not a failure. */
-  isClosing = false;
+  closingCode: string | null = null;
   /** Connections of a crowded node, else 0. Until the welcome, those of the previous node, whose clients may all come here. */
   crowd = 0;
 
@@ -54,6 +57,10 @@ export class Link {
       received: (text) => this.#received(text),
       closed: (reason) => this.#lost(reason),
     });
+  }
+
+  get isClosing(): boolean {
+    return this.closingCode !== null;
   }
 
   get isOpen(): boolean {
@@ -73,10 +80,10 @@ export class Link {
     return this.slackMs + (this.helloSentMs === null ? this.openByMs : this.helloSentMs + timings.helloMs);
   }
 
-  sendHello(hello: string, loginCount: number): void {
+  sendHello(parts: readonly Part[], loginCount: number): void {
     this.#loginCount = loginCount;
     this.helloSentMs = this.#clock.monotonicMs();
-    this.send([hello]);
+    this.send(parts);
     this.flush();
   }
 
@@ -97,8 +104,8 @@ export class Link {
     else this.leaderlessSinceMs ??= this.#clock.monotonicMs();
   }
 
-  /** Each part is one encoded object. They are sent together at the end of this turn. */
-  send(parts: readonly string[]): void {
+  /** The parts are sent together at the end of this turn. */
+  send(parts: readonly Part[]): void {
     if (this.#state === 'closed') return;
     for (const part of parts) this.#outgoing.push(part);
     if (this.#flushQueued) return;
@@ -113,6 +120,13 @@ export class Link {
     if (this.#state !== 'open') return;
     const parts = this.#outgoing;
     this.#outgoing = [];
+    if (this.welcome?.compact === true)
+      this.#isCompact ||= parts.filter((part) => typeof part !== 'string').length > 1;
+    if (this.#isCompact) for (const frame of packCompact(parts)) this.#socket.send(frame);
+    else this.#sendJson(parts.map(jsonOf));
+  }
+
+  #sendJson(parts: readonly string[]): void {
     let start = 0;
     let bytes = 2;
     for (let index = 0; index < parts.length; index++) {
@@ -179,7 +193,9 @@ function maxUtf8Bytes(text: string): number {
 /** Accepts one object or an array of them; null if malformed. Field types are not checked: the user chose this server. */
 function parseFrames(text: string): NativeFrame[] | null {
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = isCompactFrame(text)
+      ? unpackCompact(text)?.map((part) => (typeof part === 'string' ? JSON.parse(part) : part))
+      : JSON.parse(text);
     const list = Array.isArray(value) ? value : [value];
     return list.every(isFrame) ? list : null;
   } catch (error) {

@@ -6,7 +6,7 @@ export interface LinkActivity {
   readonly receivedMs: number;
   /** When the unanswered ping was sent; null when there is none. */
   readonly pingedMs: number | null;
-  /** Lengthens the timeouts of an idle client. Few clients wait for an answer at a time, so theirs stay short. */
+  /** Lengthens the timeouts; only a little while the client waits for an answer. */
   readonly slackMs: number;
 }
 
@@ -37,7 +37,11 @@ export function nextCheckMs(
 ): number {
   const isBusy = waitingSinceMs !== null;
   if (pingedMs !== null && isProbing) return pingedMs + timings.silentMs;
-  if (pingedMs !== null) return pingedMs + (isBusy ? timings.busyPongMs : timings.idlePongMs + slackMs);
+  if (pingedMs !== null)
+    return (
+      pingedMs +
+      (isBusy ? timings.busyPongMs + slackMs * timings.busySlackShare : timings.idlePongMs + slackMs)
+    );
   return isBusy
     ? Math.max(receivedMs, waitingSinceMs) + timings.busySilenceMs
     : receivedMs + timings.idleSilenceMs + slackMs;

@@ -1,6 +1,8 @@
 /** An unanswered request of the client. */
 
 import { type ErrorCode, errorTable } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import type { Part } from '../protocol/compact-frames.ts';
 import type { ClientRequest } from '../protocol/operations.ts';
 import { isPipelined, isRead } from '../protocol/request-kinds.ts';
 import { listIn, type Reply, type Success } from '../protocol/requests.ts';
@@ -80,4 +82,31 @@ export function outcomeWhenGivenUp(pending: Pending): Reply {
   }
   const { code, text } = pending.refusal ?? { code: 'UNAVAILABLE', text: errorTable.UNAVAILABLE.text };
   return { kind: 'rejection', code, text };
+}
+
+/** `low`: the lowest number that is unanswered. */
+export function partOf(pending: Pending, low: number): Part {
+  const { request } = pending;
+  if (isPlainSend(request)) return { op: 'send', to: request.to, text: request.text, n: pending.number, low };
+  const numbers = pending.numbered ? `"n":${pending.number},"low":${low}` : `"q":${pending.number}`;
+  // Appended to the encoded object: copying the request to add two numbers took longer than encoding it.
+  return `${JSON.stringify(request).slice(0, -1)},${numbers}}`;
+}
+
+/** Programs in plain JavaScript may pass anything, which the node refuses with a reason if it comes as JSON. */
+export function isPlainSend(request: ClientRequest): request is Extract<ClientRequest, { op: 'send' }> {
+  if (request.op !== 'send' || typeof request.to !== 'string' || typeof request.text !== 'string')
+    return false;
+  return Object.keys(request).length === 3;
+}
+
+/** Nodes close a connection that sends a larger frame. The margin is for the numbers. */
+export function fitsFrame(request: ClientRequest): boolean {
+  const largest = limits.frameBytes - 128;
+  let characters = 0;
+  if (isPlainSend(request)) characters = request.to.length + request.text.length;
+  else for (const value of Object.values(request)) if (typeof value === 'string') characters += value.length;
+  // JSON writes one UTF-16 unit in at most six bytes.
+  if (characters * 6 + 128 <= largest) return true;
+  return new TextEncoder().encode(JSON.stringify(request)).length <= largest;
 }

@@ -9,13 +9,23 @@ import { assert } from '../base/assert.ts';
 import { type ErrorCode, errorTable } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { Random } from '../base/prng.ts';
-import { TurnoverMap } from '../base/turnover-map.ts';
+import { SequenceMap } from '../base/sequence-map.ts';
+import type { Part } from '../protocol/compact-frames.ts';
 import type { NativeReply } from '../protocol/native.ts';
 import type { ChangeRequest, ClientRequest } from '../protocol/operations.ts';
 import { isRead } from '../protocol/request-kinds.ts';
 import type { Reply } from '../protocol/requests.ts';
 import { callSafely } from './listeners.ts';
-import { isCertainlyUndone, joined, outcomeWhenGivenUp, type Pending, pendingOf } from './pending.ts';
+import {
+  fitsFrame,
+  isCertainlyUndone,
+  isPlainSend,
+  joined,
+  outcomeWhenGivenUp,
+  type Pending,
+  partOf,
+  pendingOf,
+} from './pending.ts';
 import { backOffMs } from './server-pool.ts';
 import type { RequestTrace } from './types.ts';
 
@@ -23,6 +33,8 @@ import type { RequestTrace } from './types.ts';
 export const maxUnsentRequests = 16_384;
 /** A node answers within `limits.operationMs`, if only to refuse. After this time without an answer, the request is sent again. */
 const resendAfterMs = limits.operationMs + 2_000;
+/** Messages that are repeated right behind a hello. */
+const maxInterrupted = 64;
 /** More requests than a program makes in a millisecond. */
 const numbersPerMs = 2 ** 11;
 /** More requests than one process can have in flight. */
@@ -52,7 +64,7 @@ export class RequestQueue {
   #unsentRequests: Pending[] = [];
   #unsentHead = 0;
   /** Changes sent at least once, by number, ascending. */
-  readonly #changes = new TurnoverMap<number, Pending>();
+  readonly #changes = new SequenceMap<Pending>();
   readonly #reads = new Map<number, Pending>();
   /** Members of `#changes` and `#reads` that must be sent again. Usually empty. */
   readonly #retries = new Set<Pending>();
@@ -126,8 +138,8 @@ export class RequestQueue {
   }
 
   /** Encoded requests to send now: first those to repeat, then new ones as far as the window allows. */
-  take(nowMs: number): string[] {
-    const parts: string[] = [];
+  take(nowMs: number): Part[] {
+    const parts: Part[] = [];
     if (this.#retries.size > 0) this.#takeRetries(nowMs, parts);
     while (this.#unsentCount > 0) {
       const pending = this.#unsentRequests[this.#unsentHead];
@@ -146,9 +158,18 @@ export class RequestQueue {
     return parts;
   }
 
+  /** Copies of the oldest messages of unknown outcome. They stay due, so nothing depends on what becomes of the copies. */
+  interrupted(): readonly Part[] {
+    const parts: Part[] = [];
+    for (const pending of this.#changes.values().slice(0, maxInterrupted)) {
+      if (!pending.uncertain || !isPlainSend(pending.request)) break;
+      parts.push(partOf(pending, this.#low()));
+    }
+    return parts;
+  }
+
   reply(reply: NativeReply, nowMs: number): ReplyEffect {
-    const [map, number] = 'n' in reply ? [this.#changes, reply.n] : [this.#reads, reply.q];
-    const pending = map.get(number);
+    const pending = 'n' in reply ? this.#changes.get(reply.n) : this.#reads.get(reply.q);
     if (pending === undefined) return 'ignored';
     if ('unknown' in reply) {
       if (pending.numbered) pending.uncertain = true;
@@ -294,28 +315,26 @@ export class RequestQueue {
   }
 
   #firstChange(): Pending | undefined {
-    return this.#changes.values().next().value;
+    return this.#changes.first;
   }
 
   #low(): number {
     return this.#firstChange()?.number ?? this.#nextNumber;
   }
 
-  #takeRetries(nowMs: number, parts: string[]): void {
+  #takeRetries(nowMs: number, parts: Part[]): void {
     const due = [...this.#retries].filter((pending) => pending.atMs <= nowMs);
     due.sort((a, b) => Number(b.numbered) - Number(a.numbered) || a.number - b.number);
     for (const pending of due) parts.push(this.#encode(pending, nowMs));
   }
 
-  #encode(pending: Pending, nowMs: number): string {
-    this.#retries.delete(pending);
+  #encode(pending: Pending, nowMs: number): Part {
+    if (this.#retries.size > 0) this.#retries.delete(pending);
     pending.state = 'sent';
     pending.atMs = nowMs;
     pending.attempts += 1;
     pending.parts = null;
-    const numbers = pending.numbered ? `"n":${pending.number},"low":${this.#low()}` : `"q":${pending.number}`;
-    // Appended to the encoded object: copying the request to add two numbers took longer than encoding it.
-    return `${JSON.stringify(pending.request).slice(0, -1)},${numbers}}`;
+    return partOf(pending, this.#low());
   }
 
   #retryLater(pending: Pending, nowMs: number, leastMs = 0): void {
@@ -326,7 +345,7 @@ export class RequestQueue {
 
   #settle(pending: Pending, reply: Reply): void {
     (pending.numbered ? this.#changes : this.#reads).delete(pending.number);
-    this.#retries.delete(pending);
+    if (this.#retries.size > 0) this.#retries.delete(pending);
     pending.settle(reply);
   }
 
@@ -343,14 +362,4 @@ export class RequestQueue {
     this.#unsentRequests = this.#unsentRequests.slice(this.#unsentHead);
     this.#unsentHead = 0;
   }
-}
-
-/** Nodes close a connection that sends a larger frame. The margin is for the numbers. */
-function fitsFrame(request: ClientRequest): boolean {
-  const largest = limits.frameBytes - 128;
-  let characters = 0;
-  for (const value of Object.values(request)) if (typeof value === 'string') characters += value.length;
-  // JSON writes one UTF-16 unit in at most six bytes.
-  if (characters * 6 + 128 <= largest) return true;
-  return new TextEncoder().encode(JSON.stringify(request)).length <= largest;
 }

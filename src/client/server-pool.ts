@@ -56,14 +56,12 @@ export class ServerPool {
   #entries: Entry[];
   #leader: number | null = null;
 
-  /** Shuffles the seeds, so that the first connections of many clients spread over the nodes. */
   constructor(seeds: readonly ServerAddress[], random: Random) {
     this.#random = random;
     this.#entries = [];
     for (const address of seeds.slice(0, maxServers)) {
       const entry = { address, id: null, failures: 0, notBeforeMs: 0, seed: true };
-      if (this.#at(address) === undefined)
-        this.#entries.splice(random.below(this.#entries.length + 1), 0, entry);
+      if (this.#at(address) === undefined) this.#insert(entry);
     }
   }
 
@@ -107,7 +105,7 @@ export class ServerPool {
       const unnamed = this.#at(address);
       if (unnamed !== undefined) unnamed.id = member.id;
       else if (this.#entries.length < maxServers)
-        this.#entries.push({ address, id: member.id, failures: 0, notBeforeMs: 0, seed: false });
+        this.#insert({ address, id: member.id, failures: 0, notBeforeMs: 0, seed: false });
     }
     const listed = new Set(members.map((member) => member.id));
     this.#entries = this.#entries.filter((entry) => entry.seed || entry.id === null || listed.has(entry.id));
@@ -154,6 +152,11 @@ export class ServerPool {
   avoid(server: Server, nowMs: number, forMs: number): void {
     const entry = this.#entryOf(server);
     if (entry !== undefined) entry.notBeforeMs = Math.max(entry.notBeforeMs, nowMs + forMs);
+  }
+
+  /** At a random position, so that the first and the standby connections of many clients spread over the nodes. */
+  #insert(entry: Entry): void {
+    this.#entries.splice(this.#random.below(this.#entries.length + 1), 0, entry);
   }
 
   #isBetter(a: Entry, b: Entry, nowMs: number): boolean {

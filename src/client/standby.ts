@@ -18,7 +18,7 @@ export class Standby {
   readonly #options: StandbyOptions;
   #link: Link | null = null;
   #openAtMs: number | null = null;
-  #spreadMs: number = timings.standbyMs.spread;
+  #crowd = 0;
 
   constructor(options: StandbyOptions) {
     this.#options = options;
@@ -33,16 +33,18 @@ export class Standby {
   }
 
   /** Schedules opening a standby connection. */
-  plan(delayMs: number = timings.standbyMs.min): void {
+  plan(delayMs: number = timings.standbyMs.min, crowd = this.#crowd): void {
     if (this.#openAtMs !== null) return;
     const { clock, random, wake } = this.#options;
-    this.#openAtMs = clock.monotonicMs() + delayMs + random.below(this.#spreadMs);
+    const { pause, spread } = timings.perConnectionMs;
+    this.#openAtMs =
+      clock.monotonicMs() + delayMs + crowd * pause + random.below(timings.standbyMs.spread + crowd * spread);
     wake(this.#openAtMs);
   }
 
   /** Spreads the handshakes of that many clients, including one that is planned. */
   setCrowd(connections: number): void {
-    this.#spreadMs = timings.standbyMs.spread + connections * timings.perConnectionMs.spread;
+    this.#crowd = connections;
     this.cancel();
     this.plan();
   }
@@ -63,7 +65,8 @@ export class Standby {
     const { pool, clock } = this.#options;
     this.#link = null;
     if (!link.isClosing) pool.failed(link.server, clock.monotonicMs());
-    this.plan(timings.standbyRetryMs);
+    // Connections that time out are already spread.
+    this.plan(timings.standbyRetryMs, link.closingCode === 'IDLE' ? 0 : this.#crowd);
   }
 
   close(): void {

@@ -1,3 +1,5 @@
+import type { Random } from '../base/prng.ts';
+
 /** All in milliseconds. After a machine vanishes, its node is replaced 350 ms after the first unanswered request. */
 export const timings = {
   /** Until a plain connection is open. */
@@ -22,8 +24,8 @@ export const timings = {
   leaderlessMs: 500,
   /** Between two switches to another node for want of a leader: doubles, minus up to half at random. */
   rotateMs: { first: 500, max: 4_000 },
-  /** Spreads the clients that move to a new leader. */
-  moveMs: { min: 10, spread: 60 },
+  /** Spreads the clients that move to a new leader, after it has answered what waited for the election. */
+  moveMs: { min: 80, spread: 60 },
   moveRetryMs: 1_000,
   standbyMs: { min: 50, spread: 50 },
   standbyRetryMs: 1_000,
@@ -33,7 +35,14 @@ export const timings = {
   avoidMs: 1_000,
   /**
    * For each connection of a crowded node. Timeouts are longer by `slack`, since clients that give up a busy node add handshakes to its
-   * work. Standby connections open within `spread`.
+   * work. Standby connections open after `pause`, within `spread`. After the loss of the node, idle clients come back within `return`.
    */
-  perConnectionMs: { slack: 1, spread: 10 },
+  perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25 },
+  /** Share of `slack` for a client that waits for an answer. */
+  busySlackShare: 0.1,
 } as const;
+
+/** A crowd that arrives at once holds up the election and the heartbeats of the remaining nodes. */
+export function returnDelayMs(crowd: number, failures: number, random: Random): number {
+  return crowd * Math.min(failures, 8) * timings.perConnectionMs.return * (0.1 + 0.9 * random.fraction());
+}

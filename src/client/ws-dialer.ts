@@ -1,6 +1,7 @@
 /** WebSocket connections and cryptographic randomness for Node.js. */
 import { randomBytes } from 'node:crypto';
 import { WebSocket, type ClientOptions as WebSocketOptions } from 'ws';
+import { isLoopback } from '../base/loopback.ts';
 import type { Trust } from '../tls/trust.ts';
 import { TrustedAgent } from '../tls/trusted-agent.ts';
 import type { Dialer, Secrets, Socket, SocketListener } from './ports.ts';
@@ -23,6 +24,7 @@ function dial({ host, port }: ServerAddress, listener: SocketListener, agent: Tr
     perMessageDeflate: false,
     maxPayload: incomingFrameBytes,
     ...(agent === null ? {} : { agent }),
+    ...(agent !== null || isLoopback(host) ? { generateMask: noMask } : {}),
   };
   const scheme = agent === null ? 'ws' : 'wss';
   const socket = new WebSocket(`${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}/ws`, options);
@@ -48,6 +50,14 @@ function dial({ host, port }: ServerAddress, listener: SocketListener, agent: Tr
       setTimeout(() => socket.terminate(), closeTimeoutMs).unref();
     },
   };
+}
+
+/**
+ * Masks keep a sender from forging requests to proxies that misread the connection (RFC 6455, section 10.3). No such proxy sees inside TLS
+ * or on loopback, and `ws` skips a mask of zeros on both ends.
+ */
+function noMask(mask: Buffer): void {
+  mask.fill(0);
 }
 
 /** Replaces errors that have a likely remedy by that remedy. */

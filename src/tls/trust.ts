@@ -1,7 +1,13 @@
 /** How clients verify servers before they send data. */
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
-import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
+import {
+  type ConnectionOptions,
+  connect as connectTls,
+  createSecureContext,
+  type SecureContext,
+  type TLSSocket,
+} from 'node:tls';
 import { CodedError } from '../base/errors.ts';
 
 export type Trust =
@@ -51,13 +57,17 @@ export function connectTrusted(
 ): void {
   const { host, port } = address;
   const name = isIP(host) === 0 ? { servername: host } : {};
-  const socket = connectTls({ host, port, minVersion: 'TLSv1.3', ...name, ...checksOf(trust) });
+  const socket = connectTls({ host, port, secureContext: contextOf(trust), ...name, ...checksOf(trust) });
   const failed = (error: Error): void => {
     socket.destroy();
     connected(error, socket);
   };
   const handshakeTimer = setTimeout(() => socket.destroy(new Error('no TLS handshake in time')), handshakeMs);
-  const connectTimer = setTimeout(() => socket.destroy(new Error('not reached in time')), reachMs);
+  const giveUp = (): void => {
+    if (socket.connecting) socket.destroy(new Error('not reached in time'));
+  };
+  // Timers run before I/O: a process that was held up has not seen the connection yet.
+  const connectTimer = setTimeout(() => setImmediate(giveUp), reachMs);
   socket.once('connect', () => clearTimeout(connectTimer));
   socket.once('close', () => {
     clearTimeout(handshakeTimer);
@@ -76,10 +86,21 @@ export function connectTrusted(
   });
 }
 
+const contexts = new WeakMap<SecureTrust, SecureContext>();
+
+/** Creating a context takes longer than a handshake, so the connections of one trust share it. */
+function contextOf(trust: SecureTrust): SecureContext {
+  const context =
+    contexts.get(trust) ??
+    createSecureContext({ minVersion: 'TLSv1.3', ca: trust.kind === 'pinned' ? [] : trust.ca });
+  contexts.set(trust, context);
+  return context;
+}
+
 function checksOf(trust: SecureTrust): ConnectionOptions {
   // A pinned key replaces all checks of the certificate. It is compared after the handshake proved its possession.
   if (trust.kind === 'pinned') return { rejectUnauthorized: false };
-  return { rejectUnauthorized: true, ca: trust.ca };
+  return { rejectUnauthorized: true };
 }
 
 function isTrusted(socket: TLSSocket, trust: SecureTrust): boolean {

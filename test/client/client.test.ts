@@ -186,8 +186,12 @@ t.test(
     cluster.kill(1);
     await clock.advance(4);
     t.match(statuses[0], { kind: 'down', node: 1 });
-    const last = cluster.heard.at(-1);
-    t.ok(last?.node !== 1 && last?.request.op === 'hello', 'the standby received the hello');
+    const last = cluster.heard.slice(-4).filter(({ node }) => node !== 1);
+    t.same(
+      last.map(({ request }) => request.op),
+      ['hello', 'send', 'send', 'send'],
+      'the standby received the hello and the three unanswered messages',
+    );
     t.equal(cluster.dialled.length, dialled, 'without a new handshake');
     cluster.setLeader(3);
     t.equal(receipts(await within(clock, 30, Promise.all(sends))), 5);
@@ -464,7 +468,7 @@ t.test('client: in a crowd, waits for a slow node, stays on a follower and delay
   cluster.welcomeMs.set(standby, 3_000);
   cluster.kill(1);
   cluster.setLeader(leader);
-  for (let passed = 0; client.node !== standby && passed < 4_000; passed++) await clock.advance(1);
+  for (let passed = 0; client.node !== standby && passed < 6_000; passed++) await clock.advance(1);
   load(8_192);
   await clock.advance(1_000);
   t.equal(client.node, standby);
@@ -475,6 +479,21 @@ t.test('client: in a crowd, waits for a slow node, stays on a follower and delay
   load(0);
   await clock.advance(200);
   t.equal(client.node, leader, 'moves when the crowd is gone');
+});
+
+t.test('client: in a crowd, acknowledges messages of groups late and direct ones at once', async (t) => {
+  const { clock, cluster, client } = await loggedIn();
+  client.onMessage(() => undefined);
+  cluster.tellUser('ann', { ev: 'load', connections: 8_192 });
+  const acknowledgedAfter = async (to: string, index: number, waitMs: number) => {
+    const position = { conversation: `${index}`, sequence: 1, index, number: 1, sentMs: 1 };
+    cluster.tellUser('ann', { ev: 'message', from: 'bob', to, text: 'hi', ...position });
+    await clock.advance(waitMs);
+    return cluster.acknowledged.get('ann');
+  };
+  t.equal(await acknowledgedAfter('#team', 100, 150), undefined);
+  t.equal(await acknowledgedAfter('ann', 101, 150), 101);
+  t.equal(await acknowledgedAfter('#team', 102, 17_000), 102);
 });
 
 t.test('client: a login that succeeds while the client moves to another node remains valid', async (t) => {

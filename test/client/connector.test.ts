@@ -8,6 +8,7 @@ import { VirtualClock } from '../harness/virtual-clock.ts';
 
 const quiet: ConnectorHost = {
   hello: () => '{"op":"hello"}',
+  interrupted: () => [],
   loginCount: () => 0,
   welcomed: () => undefined,
   disconnected: () => undefined,

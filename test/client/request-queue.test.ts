@@ -2,6 +2,7 @@ import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
 import { type Random, seededRandom } from '../../src/base/prng.ts';
 import { RequestQueue } from '../../src/client/request-queue.ts';
+import { jsonOf } from '../../src/protocol/compact-frames.ts';
 
 const now = 1_700_000_000_000;
 
@@ -10,7 +11,7 @@ function firstNumbers(highest: number, wallMs: number, random: Random, count = 3
   const queue = new RequestQueue({ random, giveUpMs: 1_000, readGiveUpMs: 1_000 });
   queue.skipNumbers(highest, wallMs);
   for (let i = 0; i < count; i++) queue.add({ op: 'send', to: 'bob', text: `${i}` }, 0, () => undefined);
-  return queue.take(0).map((part) => JSON.parse(part).n);
+  return queue.take(0).map((part) => JSON.parse(jsonOf(part)).n);
 }
 
 t.test(
@@ -55,7 +56,7 @@ t.test(
     const ignored = (): void => undefined;
     // The queue does not read the value.
     const value = { op: 'logout' } as const;
-    const leaving = (): string[] => queue.take(0).map((part) => JSON.parse(part).op);
+    const leaving = (): string[] => queue.take(0).map((part) => JSON.parse(jsonOf(part)).op);
     queue.add({ op: 'send', to: 'bob', text: 'as ann' }, 0, ignored);
     queue.add({ op: 'users' }, 0, ignored);
     queue.add({ op: 'login', user: 'eve', password: 'pw' }, 0, ignored);

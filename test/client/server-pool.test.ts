@@ -85,10 +85,7 @@ t.test('server pool: adds new members and drops removed ones, but keeps the conf
   pool.learn(members);
   t.equal(pool.servers.length, 3);
   pool.learn(members.filter((member) => member.id === 2));
-  t.strictSame(
-    pool.servers.map((server) => server.id),
-    [1, 2],
-  );
+  t.strictSame(pool.servers.map((server) => server.id).sort(), [1, 2]);
 });
 
 t.test(
@@ -143,3 +140,16 @@ t.test(
     }
   },
 );
+
+t.test('server pool: clients with one seed spread over the other members', async (t) => {
+  const members = [1, 2, 3].map((id) => ({ id, host: 'node', httpPort: id }));
+  const chosen = Array.from({ length: 20 }, (_, seed) => {
+    const pool = new ServerPool([{ host: 'node', port: 1 }], seededRandom(seed));
+    pool.learn(members);
+    return pool.choose(
+      0,
+      pool.servers.filter(({ id }) => id === 1),
+    )?.server.id;
+  });
+  t.same([...new Set(chosen)].sort(), [2, 3]);
+});
