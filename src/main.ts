@@ -16,6 +16,7 @@ import {
 import type { Disk } from './base/disk.ts';
 import { CodedError } from './base/errors.ts';
 import { EXIT_SOFTWARE, exitCodeFor } from './base/exit-codes.ts';
+import { steerHeapGrowth } from './base/heap-growth.ts';
 import { jsonLogger, type LogLevel } from './base/json-logger.ts';
 import type { Logger } from './base/logger.ts';
 import { adminCommand, programCommand } from './base/package-files.ts';
@@ -41,6 +42,7 @@ import { DiskMetrics } from './gateway/operations/disk-metrics.ts';
 import { operationsToken } from './gateway/operations/operations-token.ts';
 import { waitForDiskSpace } from './gateway/operations/wait-for-disk-space.ts';
 import { formats } from './replication/formats/versions.ts';
+import { pollUntil } from './replication/poll-until.ts';
 import type { Engine, StorageStatus } from './replication/ports/engine.ts';
 import { createEngine, type EngineHandle } from './replication/raft-engine.ts';
 import { openDataDirectory, withRemedy } from './replication/storage/data-directory.ts';
@@ -54,6 +56,8 @@ import { nodeDisk } from './wal/node-disk.ts';
 
 /** How often the node checks whether it has caught up. */
 const readyCheckMs = 50;
+/** After a hand-over, clients follow the leader within this time, and are served here until they have. */
+const clientsMoveMs = 250;
 /** After this time, the node prints that it still waits for others. */
 const waitingNoticeMs = 15_000;
 
@@ -117,6 +121,7 @@ async function main(args: Arguments): Promise<number> {
   if (!(await waitForDiskSpace(diskSpace))) return 0;
   const node = await createNode({ config, self, peerListen, root, disk, security, key, logger });
   await start(node);
+  steerHeapGrowth(clock);
   const reason = await Promise.race([stopRequested(), node.removed]);
   const removed = typeof reason !== 'string';
   logger.info({ reason: removed ? reason.code : reason }, 'stopping');
@@ -296,6 +301,7 @@ async function stop(node: Node): Promise<void> {
   if (engine.status().role === 'leader') {
     const handedOver = await engine.handOver();
     logger.info({ handedOver }, 'leadership');
+    if (handedOver) await pollUntil(systemClock, () => !gateway.mayHaveReaders(node.self.id), clientsMoveMs);
   }
   security.stop();
   await gateway.stop();

@@ -1,0 +1,20 @@
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import type { Clock } from './clock.ts';
+import { MIB } from './limits.ts';
+
+const headroomBytes = 96 * MIB;
+const growthPercent = { min: 30, max: 300 } as const;
+const checkMs = 10_000;
+
+/**
+ * Lets the heap grow by about `headroomBytes` between full garbage collections. V8's own headroom is a multiple of the heap, and buffers
+ * count towards it: a small heap is collected twice a second under load, and a large one grows to four times its size. V8 reads the flag
+ * anew after each collection.
+ */
+export function steerHeapGrowth(clock: Clock): void {
+  const percent = Math.round((100 * headroomBytes) / getHeapStatistics().used_heap_size);
+  setFlagsFromString(
+    `--heap-growing-percent=${Math.min(growthPercent.max, Math.max(growthPercent.min, percent))}`,
+  );
+  clock.after(checkMs, () => steerHeapGrowth(clock), checkMs);
+}
