@@ -64,3 +64,8 @@ export function proposeUserName(fullName: string): string {
     .slice(0, limits.nameMaxChars)
     .replace(/[._-]$/, '');
 }
+
+/** In a large team the page follows the presence of its user's contacts only: others may be online without being shown so. */
+export function isLargeTeam(people: Directory): boolean {
+  return people.size > 1_000;
+}

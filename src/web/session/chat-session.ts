@@ -89,7 +89,7 @@ export class ChatSession {
     this.router = new Router({ client, store, reader, threads: this.threads, organizer: this.organizer });
     this.notifier = new Notifier(client, store, ports);
     this.details = new DetailsLoader(client, store);
-    this.people = new People(client, store, clock);
+    this.people = new People(client, store, ports);
     this.groups = new Groups({ client, store, reader, details: this.details });
     this.tokens = new AccessTokens({ client, secrets: ports.secrets, digest: ports.digest });
     this.#ownership = new OwnershipTracker({ client, store, storage: ports.browser });

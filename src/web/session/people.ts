@@ -1,12 +1,13 @@
 /** The directory of people, presence and typing notices. */
 
 import type { Clock, Timer } from '../../base/clock.ts';
+import type { Random } from '../../base/prng.ts';
 import type { Client } from '../../client/client.ts';
 import type { ClientEvent, RequestOf } from '../../client/types.ts';
 import type { PersonEntry } from '../../protocol/requests.ts';
 import { deletedAccountName } from '../../protocol/requests.ts';
 import type { AppState } from '../model/app-state.ts';
-import { withPeople } from '../model/directory.ts';
+import { isLargeTeam, withPeople } from '../model/directory.ts';
 import { addTyping, applyPresence, removeTyping } from '../model/presence.ts';
 import type { Store } from './store.ts';
 
@@ -16,6 +17,8 @@ const typingMs = 5_000;
 const minNoticeMs = 2_500;
 /** People loaded at the start; others are added when they appear or are searched for. */
 const maxListed = 10_000;
+/** After a failover, the pages of a large team load the directory again within this time, not all at once. */
+const reloadSpreadMs = 30 * 60_000;
 /** Unknown people whose profiles one event may request. */
 const maxLookups = 20;
 
@@ -26,9 +29,22 @@ export class People {
   readonly #store: Store<AppState>;
   readonly #clock: Clock;
   readonly #timers = new Map<string, Timer>();
+  readonly #random: Random;
+  readonly #unsubscribe: () => void;
+  #reload: Timer | null = null;
+  /** Another conversation brings other contacts. Null while everybody is watched. */
+  #watchedConversations: number | null = null;
   #noticeSentMs = Number.NEGATIVE_INFINITY;
 
-  constructor(client: PeopleClient, store: Store<AppState>, clock: Clock) {
+  constructor(
+    client: PeopleClient,
+    store: Store<AppState>,
+    { clock, random }: { readonly clock: Clock; readonly random: Random },
+  ) {
+    this.#random = random;
+    this.#unsubscribe = store.subscribe(() => {
+      if (this.#watchedConversations !== null) void this.#watch();
+    });
     this.#client = client;
     this.#store = store;
     this.#clock = clock;
@@ -36,11 +52,29 @@ export class People {
   }
 
   async start(): Promise<void> {
-    await this.#load({ limit: maxListed });
+    this.#reload?.cancel();
+    const load = (): Promise<void> => this.#load({ limit: maxListed });
+    if (isLargeTeam(this.#store.state.people))
+      this.#reload = this.#clock.after(this.#random.below(reloadSpreadMs), () => void load());
+    else await load();
+    await this.#watch();
+  }
+
+  async #watch(): Promise<void> {
+    const { people, conversations } = this.#store.state;
+    if (isLargeTeam(people)) {
+      // The client repeats the request on each new connection.
+      if (this.#watchedConversations === conversations.size) return;
+      this.#watchedConversations = conversations.size;
+      if ((await this.#client.ask({ op: 'watch', contacts: true })).kind === 'receipt') return;
+    }
+    this.#watchedConversations = null;
     await this.#client.watch();
   }
 
   stop(): void {
+    this.#unsubscribe();
+    this.#reload?.cancel();
     for (const timer of this.#timers.values()) timer.cancel();
     this.#timers.clear();
   }

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { isQuiet } from '../../model/attention.ts';
-import { personOf } from '../../model/directory.ts';
+import { isLargeTeam, personOf } from '../../model/directory.ts';
 import { createInvitation } from '../../platform/browser-login.ts';
 import { errorText } from '../../texts/texts.ts';
 import { openConversation, useClose, useSelect, useTexts, useViewContext } from '../context.ts';
@@ -35,7 +35,8 @@ export function PersonCard({ name }: { readonly name: string }): JSX.Element {
             <bdi>{nameOf(name)}</bdi>
           </h3>
           <p class="hint">
-            @{name} · {isOnline ? texts.list.online : texts.list.offline}
+            @{name}
+            {(isOnline || !isLargeTeam(people)) && ` · ${isOnline ? texts.list.online : texts.list.offline}`}
           </p>
         </div>
         {statusOf(person) !== '' && (
