@@ -226,6 +226,10 @@ export class Run {
     this.injector.heal();
     await this.#waitUntilQuiet();
     if (watch.findings.length > 0) return;
+    // Sessions may have expired during a long outage, which only the next entry reveals.
+    for (const user of users) user.send(GROUP);
+    await this.#waitUntilQuiet();
+    if (watch.findings.length > 0) return;
     const contenders = this.actors.slice(users.length);
     const participants = {
       world,
