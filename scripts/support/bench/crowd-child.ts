@@ -11,8 +11,8 @@ export type CrowdOrder =
       readonly publicKey: string;
       readonly people: readonly Person[];
     }
-  /** One member of each group sends a message a second, until `rest`. */
-  | { readonly kind: 'write'; readonly bytes: number }
+  /** One member of each group sends a message a second, until `rest`. They begin within `rampMs`. */
+  | { readonly kind: 'write'; readonly bytes: number; readonly rampMs: number }
   | { readonly kind: 'rest' }
   | { readonly kind: 'report' };
 
@@ -39,7 +39,7 @@ let writing: NodeJS.Timeout | undefined;
 process.on('disconnect', () => process.exit(0));
 process.on('message', async (order: CrowdOrder) => {
   if (order.kind === 'connect') await connectAll(order);
-  if (order.kind === 'write') write(order.bytes);
+  if (order.kind === 'write') write(order.bytes, order.rampMs);
   if (order.kind === 'rest') clearInterval(writing);
   const byNode: Record<number, number> = {};
   for (const { node } of clients) byNode[node ?? 0] = (byNode[node ?? 0] ?? 0) + 1;
@@ -64,11 +64,11 @@ async function connectAll({ node, publicKey, people }: CrowdOrder & { kind: 'con
 }
 
 /** A text begins with the time at which it was due, so that delays of this process count as latency. */
-function write(bytes: number): void {
+function write(bytes: number, rampMs: number): void {
   const schedule = [...writers].map(([group, client]) => ({
     group,
     client,
-    dueMs: performance.now() + Math.random() * writeMs,
+    dueMs: performance.now() + Math.random() * Math.max(writeMs, rampMs),
   }));
   writing = setInterval(() => {
     const nowMs = performance.now();

@@ -38,11 +38,11 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
   try {
     await crowd.connect(cluster, id, people);
     // A crowd takes this long to open its standby connections.
-    await delay(settleMs + count * timings.perConnectionMs.spread);
+    await delay(settleMs + count * (timings.perConnectionMs.pause + timings.perConnectionMs.spread));
     const idleKibPerClient = Math.round((1_024 * ((await memoryOf([pid])) - emptyMib)) / count);
     const { node: idleNodeCpuPercent } = await cpuPercentOver(settleMs, pid, crowd);
-    await crowd.ask({ kind: 'write', bytes: plan.bytes });
-    await delay(settleMs);
+    await crowd.ask({ kind: 'write', bytes: plan.bytes, rampMs: count });
+    await delay(count + settleMs);
     const chat = await measureChat(crowd, pid, plan.seconds);
     const leader = await cluster.leader();
     const peopleOnLeader = await crowd.countOn(leader.id);

@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { WebSocket } from 'ws';
 import { type Client, connect } from '../../../src/client/index.ts';
+import { timings } from '../../../src/client/timings.ts';
 import type { Reply } from '../../../src/protocol/requests.ts';
 import type { DriverSettings, LoadDriver } from './target.ts';
 
@@ -27,9 +28,12 @@ export async function openDriver(settings: DriverSettings): Promise<LoadDriver> 
     readers.push(...(await Promise.all(opened)));
     await client.close();
   }
-  const acknowledging = setInterval(() => {
-    for (const reader of readers) reader.acknowledge();
-  }, acknowledgeMs);
+  const acknowledging = setInterval(
+    () => {
+      for (const reader of readers) reader.acknowledge();
+    },
+    acknowledgeMs + settings.readers * timings.perConnectionMs.slack,
+  );
   const text = 'x'.repeat(settings.valueBytes);
   return {
     async send() {

@@ -40,6 +40,7 @@ export async function measureGrowth(
     readyAfterStopMs,
     readyAfterKillMs,
     memoryMib,
+    memoryUnderLoadMib: Math.round(await memoryOf([grown.process(id).pid])),
     perSecond: full?.perSecond,
     emptyPerSecond: fresh?.perSecond,
     cpuSecondsPer10k: full?.serverCpuSecondsPer10k,

@@ -45,6 +45,8 @@ export interface RollingReport {
   readonly handOverGapsMs: readonly number[];
   readonly p50Ms: number;
   readonly maxMs: number;
+  /** The largest gap in the pauses between restarts: what the machine causes by itself. */
+  readonly calmMaxMs: number;
   /** The same for all restarts, including the start. */
   readonly longestGapMs: number;
   readonly watcherReconnections: number;
@@ -53,6 +55,7 @@ export interface RollingReport {
 }
 
 interface Restart {
+  readonly calmGapMs: number;
   readonly node: number;
   readonly led: boolean;
   /** Around the stop. */
@@ -110,6 +113,7 @@ async function restartUnderLoad(
   return {
     node: id,
     led: leader.id === id,
+    calmGapMs: round(worstGapMs(times, fromMs - calmMs, fromMs - calmMs / 3)),
     stopGapMs: round(worstGapMs(times, fromMs, alone ? readyMs : stoppedMs)),
     wholeGapMs: round(worstGapMs(times, fromMs, readyMs)),
   };
@@ -148,6 +152,7 @@ function report(
     handOverGapsMs,
     p50Ms: quantile(handOverGapsMs, 0.5),
     maxMs: quantile(handOverGapsMs, 1),
+    calmMaxMs: Math.max(0, ...restarts.map(({ calmGapMs }) => calmGapMs)),
     longestGapMs: Math.max(0, ...restarts.map(({ wholeGapMs }) => wholeGapMs)),
     watcherReconnections: cast.watchers.reduce((sum, watcher) => sum + watcher.reconnections, 0),
     failures,
