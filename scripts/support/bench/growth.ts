@@ -1,12 +1,13 @@
 /** A cluster with a long history: the start and the memory of a node, and the cost of a message beside that in an empty cluster. */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { MIB } from '../../../src/base/limits.ts';
 import { stateDirectory } from '../../../src/store/pointer.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { compare } from './comparison.ts';
 import { conclaveTarget } from './conclave-target.ts';
-import { memoryOf, restartMs } from './footprint.ts';
+import { cpuOf, memoryOf, restartMs } from './footprint.ts';
 import { populate } from './population.ts';
 import type { BenchPlan } from './run.ts';
 import type { LoadSettings } from './target.ts';
@@ -15,6 +16,9 @@ const messagesPerAccount = 10;
 const maxAccounts = 100_000;
 const accountsPerSession = 10;
 const rounds = 3;
+const maxSettleSeconds = 600;
+/** CPU time of all nodes in a second. */
+const settledMs = 300;
 
 export async function measureGrowth(
   { grown, empty }: Readonly<Record<'grown' | 'empty', RealCluster>>,
@@ -25,6 +29,7 @@ export async function measureGrowth(
   const accounts = Math.min(maxAccounts, Math.ceil(messages / messagesPerAccount));
   const sessions = Math.ceil(accounts / accountsPerSession);
   await populate(grown, { accounts, sessions, messages, messageBytes: load.valueBytes });
+  const settleSeconds = await settle(grown);
   const id = 1;
   const readyAfterStopMs = await restartMs(grown, id, 'SIGTERM');
   const readyAfterKillMs = await restartMs(grown, id, 'SIGKILL');
@@ -37,6 +42,7 @@ export async function measureGrowth(
     accounts,
     sessions,
     stateMib,
+    settleSeconds,
     readyAfterStopMs,
     readyAfterKillMs,
     memoryMib,
@@ -46,6 +52,19 @@ export async function measureGrowth(
     cpuSecondsPer10k: full?.serverCpuSecondsPer10k,
     emptyCpuSecondsPer10k: fresh?.serverCpuSecondsPer10k,
   };
+}
+
+/** Years of history were written in minutes, and the store is still compacting them. Returns the seconds until it is done. */
+async function settle(cluster: RealCluster): Promise<number> {
+  const pids = cluster.runningIds.map((id) => cluster.process(id).pid);
+  let calmSeconds = 0;
+  for (let seconds = 1; seconds <= maxSettleSeconds; seconds++) {
+    const beforeMs = await cpuOf(pids);
+    await delay(1_000);
+    calmSeconds = (await cpuOf(pids)) - beforeMs < settledMs ? calmSeconds + 1 : 0;
+    if (calmSeconds === 2) return seconds;
+  }
+  throw new Error(`The nodes are still busy after ${maxSettleSeconds} s.`);
 }
 
 /** A compaction may remove files meanwhile. */
