@@ -11,7 +11,7 @@ export interface AcknowledgerOptions {
   /** Log index of the last message that the handler finished. */
   readonly handledIndex: () => number;
   readonly send: (parts: readonly string[]) => void;
-  /** How much longer a crowded node would like acknowledgements to be collected. */
+  /** Average extra delay of acknowledgements on a crowded node; 0 on others. */
   readonly slackMs: () => number;
   readonly random: Random;
   readonly isReady: () => boolean;

@@ -8,7 +8,7 @@ import type { Presence } from './presence.ts';
 
 /** Changes within this time are sent together: a node's restart disconnects thousands. At least 1 ms for each watching account. */
 const gatherMs = 250;
-/** Members of larger groups are no contacts of each other. */
+/** Sharing a larger group does not make two people contacts. */
 const contactGroupMembers = 250;
 /** Minimum time between two typing notices of an account in a conversation. Clients show one for a little longer. */
 const typingGapMs = 2_000;
@@ -35,7 +35,7 @@ export interface TypingNotice {
 /** A connection that asked for notices. Methods must not throw. */
 export interface Watcher {
   readonly account: AccountId;
-  /** Only the presence of people who share a direct conversation or a small group: everybody's costs the square of their number. */
+  /** Limits presence to people who share a direct conversation or a small group. Otherwise traffic is quadratic in the people online. */
   readonly wantsContacts?: boolean;
   /** `forms`: as in `Push`. */
   presence(notice: PresenceNotice, forms: Partial<Record<string, string>>): void;

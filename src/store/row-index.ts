@@ -71,7 +71,7 @@ export class RowIndex {
 const BLOCK_KEYS = 32;
 const SEPARATOR = '\n';
 
-/** Checksums by ascending keys, which are joined in blocks: filled much faster than a `Map`, in a quarter of its memory. */
+/** Checksums by ascending keys, which are joined in blocks: needs neither a hash nor a string for each key. */
 class SortedChecksums {
   readonly #checksums: number[] = [];
   readonly #blocks: { readonly last: string; readonly keys: string }[] = [];

@@ -18,7 +18,7 @@ export function fingerprintTexts(...texts: readonly string[]): number {
   return lanes.finish();
 }
 
-/** Copies the text to `ascii`: bytes are read twice as fast as the units of a text that was cut from a frame. */
+/** Copies the text to `ascii`: bytes are read faster than the units of a text that was cut from a frame. */
 function isLongAscii(text: string): boolean {
   if (text.length < 64) return false;
   const { read, written } = encoder.encodeInto(text, ascii);

@@ -16,10 +16,10 @@ export class Conversations {
   readonly #changes: ChangeSet;
   readonly #groups = new Groups();
   readonly #direct = new Map<ConversationId, DirectConversation>();
-  /** Without the lobby. Arrays, since most accounts have few conversations and a `Set` takes four times the memory. */
+  /** Without the lobby. Arrays, since most accounts have few conversations and a `Set` takes more memory. */
   readonly #byAccount = new Map<AccountId, (DirectConversation | Group)[]>();
   #lobby = emptyLobby();
-  /** A sender's messages come in runs, and building and hashing an id costs as much as the rest of their lookups. */
+  /** A sender's messages come in runs, so this saves building and hashing the same id. */
   #lastDirect: {
     readonly a: AccountId;
     readonly b: AccountId;

@@ -65,6 +65,7 @@ export function guardHandshakes(server: TlsServer, tls: MaterialSource<Material>
     counters.handshakesFailed += 1;
     socket.destroy();
   };
+  // Takes over the server's own listener, which starts TLS, to call it later.
   const starters = server.listeners('connection');
   server.removeAllListeners('connection');
   server.on('connection', (socket: Socket) => {
@@ -89,7 +90,7 @@ export function guardHandshakes(server: TlsServer, tls: MaterialSource<Material>
 
 /**
  * Node.js sizes a TLS connection's input buffer by its first read: 64 KiB from the network, but only as needed for bytes that the socket
- * has buffered. Starting TLS after they arrive halves the memory of an idle connection.
+ * has buffered. Starting TLS after they arrive saves memory on every idle connection.
  */
 function awaitClientHello(socket: Socket, done: (hasArrived: boolean) => void): void {
   const finish = (): void => {

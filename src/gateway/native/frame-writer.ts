@@ -44,7 +44,7 @@ export class FrameWriter {
     this.#ports.flushes.add(this, false);
   }
 
-  /** For what the client waits for: the connection goes before those that only have events. */
+  /** Writes a reply. The connection is flushed before those that have only events. */
   answer(part: Part): void {
     this.#parts.push(part);
     if (this.#isUrgent) return;

@@ -9,8 +9,8 @@ const MAX_DELAY_MS = 4;
 const RECENT_MS = 25;
 
 /**
- * Decides when a busy node sends its proposals: once it has as many as were unanswered at a time since the last batch, because callers who
- * were answered come back, or after `MAX_DELAY_MS`. Otherwise they would stay in small groups, each with a round of its own.
+ * Delays a busy node's proposals by up to `MAX_DELAY_MS` to form larger batches. The target size is the peak number in flight since the
+ * last batch, because pipelining clients send a new request for each reply.
  */
 export class GroupCommit {
   readonly #clock: Clock;
