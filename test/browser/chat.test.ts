@@ -383,7 +383,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
       const hostile = '<img src=x onerror=alert(1)>';
       await say(ann.page, hostile);
       await bob.page.getByRole('link', { name: /^ann/ }).click();
-      await bob.page.getByText(hostile).last().waitFor();
+      await bob.page.getByRole('main').getByText(hostile).last().waitFor();
       t.equal(await bob.page.locator('article img').count(), 0, 'markup is shown as text');
       await mark(ann.page, hostile, 'read');
       await sendFile(t, ann.page, bob.page, 'plan.bin');
@@ -418,7 +418,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
       t.same([...ann.errors, ...bob.errors], []);
 
       await bob.page.reload();
-      await bob.page.getByText('number 23').last().waitFor();
+      await bob.page.getByRole('main').getByText('number 23').last().waitFor();
       t.same(
         await textsOn(bob.page),
         await textsOn(ann.page),
@@ -497,7 +497,7 @@ async function sendFile(t: Test, from: Page, to: Page, name: string): Promise<vo
   t.equal(await to.getByText(name).count(), 0, 'nothing is sent yet');
   await from.locator('#composer').focus();
   await say(from, `about ${name}`);
-  await to.getByText(`about ${name}`).last().waitFor();
+  await to.getByRole('main').getByText(`about ${name}`).last().waitFor();
   const rows = await to.getByRole('article').allTextContents();
   const [file, about] = ['KiB', 'about '].map((what) =>
     rows.findLastIndex((row) => row.includes(name) && row.includes(what)),

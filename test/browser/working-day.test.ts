@@ -149,7 +149,7 @@ await inBrowser({ label: 'working-day' }, async (env) => {
     await ben.list.getByRole('link', { name: /^Threads.*1 unread/ }).waitFor();
     t.equal(await ben.message('The first').count(), 0, 'the reply is not in the conversation');
     await ben.open(/^Threads/);
-    await ben.page.getByText('The first 🎉').waitFor();
+    await ben.page.getByRole('main').getByText('The first 🎉').waitFor();
     await ben.inspect(t, 'threads');
     await ben.press(/^1 reply/);
     await chiara.press(/^1 reply/);

@@ -1,6 +1,6 @@
 /** Files on a cluster: while the leader is killed, for a node with a wiped disk, and with damaged chunks. */
 import { createHash, randomBytes } from 'node:crypto';
-import { readdir, rm, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 import { type Client, connect, type FileSource } from '../../src/client/index.ts';
@@ -29,8 +29,8 @@ function source(content: Uint8Array): FileSource {
   };
 }
 
-async function person(name: string, nodes: readonly RealNode[] = cluster.nodes): Promise<Client> {
-  const client = connect({ nodes: nodes.map(({ host, httpPort }) => ({ host, port: httpPort })) });
+async function person(name: string): Promise<Client> {
+  const client = connect({ nodes: cluster.httpAddresses });
   t.teardown(() => client.close());
   await client.register(name, 'pw');
   const outcome = await client.login(name, 'pw');
@@ -38,12 +38,21 @@ async function person(name: string, nodes: readonly RealNode[] = cluster.nodes):
   return client;
 }
 
-async function hashFrom(node: RealNode, name: string, file: FileEntry): Promise<string> {
-  const client = await person(name, [node]);
-  const digest = createHash('sha256');
-  const outcome = await client.fetchFile(file, async (piece) => void digest.update(piece));
-  await client.close();
-  return outcome.kind === 'fetched' ? digest.digest('hex') : outcome.text;
+/** Asks exactly this node, which the library does not: it moves to the leader. */
+async function hashFrom({ host, httpPort }: RealNode, { session }: Client, file: FileEntry): Promise<string> {
+  const headers = { authorization: `Bearer ${session.id}.${session.secret}` };
+  let body = new Uint8Array();
+  await until('the node serves the file', waitMs, async () => {
+    // A node that has just started refuses or breaks off until it reaches the others.
+    try {
+      const answer = await fetch(`http://${host}:${httpPort}/api/v1/files/${file.id}`, { headers });
+      body = new Uint8Array(await answer.arrayBuffer());
+      return answer.ok;
+    } catch {
+      return false;
+    }
+  });
+  return hash(body);
 }
 
 async function metric(node: RealNode, name: string): Promise<number> {
@@ -76,7 +85,7 @@ t.test('file: it arrives once and intact on every node when the leader dies duri
   const file = got[0]?.file;
   if (file === undefined) throw new Error('no file');
   for (const node of cluster.nodes) {
-    t.equal(await hashFrom(node, 'bob', file), hash(content), `from node ${node.id}`);
+    t.equal(await hashFrom(node, bob, file), hash(content), `from node ${node.id}`);
   }
   for (const node of cluster.nodes) {
     await until('every chunk', waitMs, async () => (await metric(node, 'conclave_file_chunks')) === chunks);
@@ -90,14 +99,18 @@ t.test('file: nodes with missing or damaged chunks serve it and repair themselve
   const directory = (node: RealNode): string => join(cluster.dataPath(node.id), 'files');
   for (const node of [lost, damaged]) await cluster.end(node.id, 'SIGTERM');
   await rm(directory(lost), { recursive: true });
-  const [first] = await readdir(directory(damaged));
-  const [name] = await readdir(join(directory(damaged), first ?? ''));
-  await writeFile(join(directory(damaged), first ?? '', name ?? ''), 'not what it was');
+  const address = hash(content.subarray(chunkBytes, 2 * chunkBytes));
+  await writeFile(join(directory(damaged), address.slice(0, 2), address), 'not what it was');
   for (const node of [lost, damaged]) await cluster.restart(node.id);
   await until('fetched again', waitMs, async () => (await metric(lost, 'conclave_file_chunks')) === chunks);
-  t.equal(await hashFrom(lost, 'bob', file), hash(content));
-  t.equal(await hashFrom(damaged, 'bob', file), hash(content));
+  t.equal(await hashFrom(lost, bob, file), hash(content));
+  t.equal(await hashFrom(damaged, bob, file), hash(content));
   t.equal(await metric(damaged, 'conclave_file_chunks_damaged_total'), 1);
-  t.equal(await metric(damaged, 'conclave_file_chunks'), chunks);
-  t.equal(await metric(damaged, 'conclave_file_chunks_missing'), 0);
+  await until(
+    'repaired',
+    waitMs,
+    async () =>
+      (await metric(damaged, 'conclave_file_chunks')) === chunks &&
+      (await metric(damaged, 'conclave_file_chunks_missing')) === 0,
+  );
 });
