@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildIfChanged } from '../bin/sources.js';
 import { buildTests } from './support/tests/build.ts';
-import { type FileResult, runFiles } from './support/tests/pool.ts';
+import { type FileResult, runFiles, type TestProgram } from './support/tests/pool.ts';
 
 const checkout = fileURLToPath(new URL('..', import.meta.url));
 const slowFile = join(checkout, 'test', 'slow.json');
@@ -21,11 +21,13 @@ const timeoutMs = 240_000;
 const long = /^(browser|simulation|ops\/(container|growth|install|proxies|service))\b/;
 /** Packs the checkout, which replaces the programs that other tests start. */
 const alone = /^package\//;
+/** These run npm. Others need no extra certificates, which cost each process that they start 0.1 s. */
+const online = /^(package|ops)\//;
+const offlineEnv = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 
-interface TestFile {
+interface TestFile extends TestProgram {
   /** E.g. `chat/machine`. */
   readonly name: string;
-  readonly program: string;
 }
 
 const { values: options, positionals: words } = parseArgs({
@@ -74,7 +76,11 @@ const directory = await buildTests(
   checkout,
   names.map((name) => `test/${name}.test.ts`),
 );
-const files = names.map((name) => ({ name, program: join(directory, `${name}.test.js`) }));
+const files = names.map((name) => ({
+  name,
+  program: join(directory, `${name}.test.js`),
+  env: online.test(name) ? process.env : offlineEnv,
+}));
 const pool = { jobs: Number(options.jobs ?? 2 * availableParallelism()), timeoutMs, cwd: checkout };
 await runFiles(
   files.filter(({ name }) => alone.test(name)),

@@ -1,5 +1,7 @@
+import { buildSync } from 'esbuild';
 import t from 'tap';
 import { readResult } from '../../scripts/support/tests/result.ts';
+import { withSourcePositions } from '../../scripts/support/tests/source-positions.ts';
 
 const passing = `TAP version 14
 ok 1 - works # time=2ms
@@ -15,9 +17,6 @@ const failing = `# Subtest: sum
       at:
         fileName: test/sum.test.ts
         lineNumber: 6
-        generated:
-          fileName: .tap/built/1/sum.test.js
-          lineNumber: 5
       source: |2
           t.equal(a, 2);
       diff: |
@@ -65,4 +64,20 @@ t.test('test runner: a file that ends without a result has failed', async (t) =>
   t.match(readResult('TypeError: x', 'ended with code 1'), { failed: 1, failures: ['ended with code 1'] });
   t.match(readResult('', null), { failed: 1, failures: ['printed no result'] });
   t.match(readResult(passing, 'ended with SIGKILL'), { failed: 1, failures: ['ended with SIGKILL'] });
+});
+
+t.test('test runner: maps positions in a bundle to the source', async (t) => {
+  const cwd = t.testdir({ 'sum.ts': 'type Unused = 1;\n\nthrow new Error();\n' });
+  buildSync({
+    absWorkingDir: cwd,
+    entryPoints: ['sum.ts'],
+    outdir: 'built',
+    sourcemap: true,
+    tsconfigRaw: {},
+  });
+  const printed = `fileName: built/sum.js\n  lineNumber: 1\n  columnNumber: 7\nat file://${cwd}/built/sum.js:1:7\nat f (other.js:4:2)`;
+  t.equal(
+    withSourcePositions(printed, cwd),
+    'fileName: sum.ts\n  lineNumber: 3\nat sum.ts:3\nat f (other.js:4:2)',
+  );
 });

@@ -2,7 +2,6 @@
 import t from 'tap';
 import { firstSeeds } from './mutants/first-seeds.ts';
 import { mutants } from './mutants/list.ts';
-import type { ProfileName } from './profiles.ts';
 import type { RunReport } from './run.ts';
 import { simulateSeed } from './simulate.ts';
 
@@ -19,24 +18,21 @@ async function seedsUntilFound(mutant: string): Promise<number> {
   return Number.POSITIVE_INFINITY;
 }
 
+async function runsWithoutMutant(): Promise<readonly RunReport[]> {
+  const reports: RunReport[] = [];
+  for (const profile of new Set(mutants.map((mutant) => mutant.profile))) {
+    reports.push(await simulateSeed({ seed: 3, seconds: 10, nodes: null, profile, mutant: null }));
+  }
+  return reports;
+}
+
 // Takes seconds, and much longer on a busy machine.
 t.setTimeout(300_000);
 
-t.test('mutants: every planted bug is detected', async (t) => {
+t.test('mutants: every planted bug is detected, and replaced methods are restored afterwards', async (t) => {
+  const before = await runsWithoutMutant();
   for (const { name, description } of mutants) {
     t.ok((await seedsUntilFound(name)) <= MOST_SEEDS, `${name}: ${description}`);
   }
-});
-
-t.test('mutants: a replaced method is restored after the run', async (t) => {
-  const originals = new Map<ProfileName, Promise<RunReport>>();
-  for (const { name, profile, patch } of mutants) {
-    if (patch === undefined) continue;
-    const options = { seed: 3, seconds: 10, nodes: null, profile };
-    const original = originals.get(profile) ?? simulateSeed({ ...options, mutant: null });
-    originals.set(profile, original);
-    const before = await original;
-    await simulateSeed({ ...options, mutant: name });
-    t.same(await simulateSeed({ ...options, mutant: null }), before, name);
-  }
+  t.same(await runsWithoutMutant(), before);
 });

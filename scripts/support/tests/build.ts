@@ -31,6 +31,7 @@ export async function buildTests(checkout: string, files: readonly string[]): Pr
     format: 'esm',
     target: 'node20',
     sourcemap: true,
+    sourcesContent: false,
     logLevel: 'warning',
     external: packagesOutside(checkout),
     // For CommonJS packages.

@@ -1,13 +1,20 @@
 /** Runs test files, each in a process of its own. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { readResult, type TestResult } from './result.ts';
+import { withSourcePositions } from './source-positions.ts';
 
 /** A file's own limit ends earlier, and says what it waited for. */
 const graceMs = 10_000;
 
 export interface FileResult extends TestResult {
   readonly seconds: number;
+}
+
+export interface TestProgram {
+  readonly program: string;
+  readonly env: NodeJS.ProcessEnv;
 }
 
 export interface TestPool {
@@ -17,7 +24,7 @@ export interface TestPool {
 }
 
 /** Starts the files in their order. */
-export async function runFiles<File extends { readonly program: string }>(
+export async function runFiles<File extends TestProgram>(
   files: readonly File[],
   pool: TestPool,
   report: (file: File, result: FileResult) => void,
@@ -25,17 +32,21 @@ export async function runFiles<File extends { readonly program: string }>(
   const waiting = [...files];
   const work = async (_: unknown, worker: number): Promise<void> => {
     for (let file = waiting.shift(); file !== undefined; file = waiting.shift()) {
-      report(file, await runFile(file.program, `${worker}/${pool.jobs}`, pool));
+      report(file, await runFile(file, `${worker}/${pool.jobs}`, pool));
     }
   };
   await Promise.all(Array.from({ length: pool.jobs }, work));
 }
 
-async function runFile(program: string, worker: string, { timeoutMs, cwd }: TestPool): Promise<FileResult> {
+async function runFile(
+  { program, env }: TestProgram,
+  worker: string,
+  { timeoutMs, cwd }: TestPool,
+): Promise<FileResult> {
   const startedMs = performance.now();
-  const child = spawn(process.execPath, ['--enable-source-maps', program], {
+  const child = spawn(process.execPath, [program], {
     cwd,
-    env: { ...process.env, TAP_TIMEOUT: String(timeoutMs / 1_000), CONCLAVE_TEST_WORKER: worker },
+    env: { ...env, TAP_TIMEOUT: String(timeoutMs / 1_000), CONCLAVE_TEST_WORKER: worker },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const stop = (): void => void child.kill('SIGKILL');
@@ -45,7 +56,8 @@ async function runFile(program: string, worker: string, { timeoutMs, cwd }: Test
   process.off('exit', stop);
   clearTimeout(timer);
   const seconds = (performance.now() - startedMs) / 1_000;
-  return { ...readResult(`${errors}\n${output}`, exit), seconds };
+  const printed = `${errors}\n${output}`;
+  return { ...readResult(exit === null ? printed : withSourcePositions(printed, cwd), exit), seconds };
 }
 
 /** Null for exit code 0. */

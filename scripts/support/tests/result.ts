@@ -14,11 +14,8 @@ const longestLine = 240;
 
 /** `exit` describes how the process ended, or is null for exit code 0. A file that fails without a failed test counts as one. */
 export function readResult(output: string, exit: string | null): TestResult {
-  // Tests print what they send, NUL included. Positions in bundles say nothing beside those in the source.
-  const lines = output
-    .replaceAll('\0', '')
-    .replace(/^( *)generated:\n(?:\1 +.*\n)+/gm, '')
-    .split('\n');
+  // Tests print what they send, NUL included.
+  const lines = output.replaceAll('\0', '').split('\n');
   const totals = lines.findLast((line) => line.startsWith('# { total:')) ?? '';
   const count = (name: string): number => Number(new RegExp(`\\b${name}: (\\d+)`).exec(totals)?.[1] ?? 0);
   const failed = count('fail');
