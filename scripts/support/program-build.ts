@@ -11,12 +11,14 @@ const external = ['argon2', 'classic-level', 'node-sqlite3-wasm', 'esbuild', 'pl
 /** Programs that run load some of their files late. */
 const keptMs = 3_600_000;
 
-/** Not minified: stack traces name functions. */
+/** Names are not minified: stack traces show them. */
 const common = {
   bundle: true,
   platform: 'node',
   format: 'esm',
   target: 'node20',
+  // Otherwise such a literal becomes a call of `RegExp`, made each time that its line runs.
+  supported: { 'regexp-unicode-property-escapes': true },
   external,
   sourcemap: true,
   metafile: true,
@@ -38,6 +40,9 @@ export async function buildPrograms(checkout: string): Promise<readonly string[]
     entryPoints: Object.entries(programs).map(([out, path]) => ({ in: path, out })),
     outdir: directory,
     splitting: true,
+    // V8 scans the whole source at each start, and keeps it in memory.
+    minifyWhitespace: true,
+    lineLimit: 200,
     write: false,
   });
   // Other programs may start at the same time: they find each file whole.
