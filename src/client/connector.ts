@@ -1,5 +1,5 @@
 /**
- * Manages at most three connections: the *active* one carries requests; a *candidate* is being opened and takes over when it is welcomed;
+ * Manages the connections: the *active* one carries requests; a *candidate* is being opened and takes over when it is welcomed;
  * the *standby* is open but has not sent hello, so that a failover needs no handshake.
  *
  * A failure moves the client to another node at once. A preference (another leader, a node that shuts down or knows no leader) keeps the
@@ -7,11 +7,13 @@
  *
  * Has no timer: `work` does what is due and returns when to call it again.
  */
+
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/prng.ts';
 import type { Part } from '../protocol/compact-frames.ts';
 import type { NativeEvent, NativeFrame, Welcome } from '../protocol/native.ts';
 import type { ConnectorHost } from './connector-host.ts';
+import { DrainingLink } from './draining-link.ts';
 import { LeaderMove } from './leader-move.ts';
 import { Link } from './link.ts';
 import { checkLiveness, nextCheckMs } from './liveness.ts';
@@ -39,6 +41,7 @@ export class Connector {
   readonly #rotation: Rotation;
   readonly #standby: Standby;
   readonly #leaderMove: LeaderMove;
+  readonly #draining = new DrainingLink();
   #active: Link | null = null;
   #candidate: Link | null = null;
   #connectAtMs: number | null = null;
@@ -98,6 +101,7 @@ export class Connector {
     const server = this.#active?.server;
     this.#candidate?.close();
     this.#active?.close();
+    this.#draining.close();
     this.#active = null;
     this.#candidate = null;
     this.#isProbing = false;
@@ -123,6 +127,7 @@ export class Connector {
     this.#active?.close();
     this.#candidate?.close();
     this.#standby.close();
+    this.#draining.close();
     this.#active = null;
     this.#candidate = null;
   }
@@ -132,6 +137,7 @@ export class Connector {
     if (this.#closed) return null;
     const now = this.#clock.monotonicMs();
     this.#checkCandidate(now);
+    this.#draining.work(now);
     if (this.#active !== null) this.#checkAlive(this.#active, now, isLate);
     if (this.#active !== null) this.#checkLeaderless(this.#active, now);
     if (this.#connectAtMs !== null && this.#connectAtMs <= now) {
@@ -145,7 +151,7 @@ export class Connector {
   }
 
   #nextDue(): number | null {
-    const due = [this.#connectAtMs, this.#leaderMove.dueMs, this.#standby.dueMs()];
+    const due = [this.#connectAtMs, this.#leaderMove.dueMs, this.#standby.dueMs(), this.#draining.dueMs];
     if (this.#candidate !== null) due.push(this.#candidate.handshakeEndMs);
     if (this.#active !== null)
       due.push(nextCheckMs(this.#active, this.#host.waitingSinceMs(), this.#isProbing));
@@ -256,7 +262,8 @@ export class Connector {
   }
 
   #replaceActive(old: Link, now: number): void {
-    old.close();
+    if (this.#host.hasRequests() && !this.#isProbing) this.#draining.keep(old, now);
+    else old.close();
     this.#isPlanned = !this.#isProbing;
     this.#host.disconnected();
     if (!this.#isProbing) return;
@@ -279,7 +286,7 @@ export class Connector {
   }
 
   #forward(link: Link, frame: NativeFrame): void {
-    if (link === this.#active) this.#host.received(frame);
+    if (link === this.#active || this.#draining.accepts(link, frame)) this.#host.received(frame);
   }
 
   #setCrowd(link: Link, connections: number): void {

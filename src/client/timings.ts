@@ -27,6 +27,8 @@ export const timings = {
   /** Spreads the clients that move to a new leader, after it has answered what waited for the election. */
   moveMs: { min: 80, spread: 60 },
   moveRetryMs: 1_000,
+  /** How long the previous connection may still deliver receipts after a move. */
+  drainMs: 50,
   standbyMs: { min: 50, spread: 50 },
   standbyRetryMs: 1_000,
   /** A connection that ends sooner counts as a failed attempt. */

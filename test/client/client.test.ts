@@ -457,6 +457,26 @@ t.test('client: moves to the leader and keeps an idle standby connection to anot
   t.not(cluster.connected('silent')[0], 3);
 });
 
+t.test('client: a move to the leader delays no receipt, and closes the previous connection', async (t) => {
+  const { clock, cluster, client } = await loggedIn();
+  cluster.commitMs = 20;
+  cluster.setLeader(3);
+  const texts = Array.from({ length: 60 }, (_, at) => `text ${at}`);
+  const latenciesMs: number[] = [];
+  for (const text of texts) {
+    const sentMs = clock.monotonicMs();
+    void client.send('ann', text).then(() => latenciesMs.push(clock.monotonicMs() - sentMs));
+    await clock.advance(5);
+  }
+  await clock.advance(100);
+  t.strictSame(latenciesMs, Array(texts.length).fill(22));
+  t.strictSame(
+    cluster.messages.map(({ text }) => text),
+    texts,
+  );
+  t.strictSame(cluster.connected('greeted'), [3]);
+});
+
 t.test('client: in a crowd, waits for a slow node, stays on a follower and delays its standby', async (t) => {
   const { clock, cluster, client } = await loggedIn();
   const load = (connections: number): void => cluster.tellUser('ann', { ev: 'load', connections });

@@ -69,6 +69,8 @@ export class FakeCluster implements Dialer {
   readonly tokens = new Map<string, string>();
   /** Node id → additional latency of its welcome. */
   readonly welcomeMs = new Map<number, number>();
+  /** Additional latency of replies to changes. */
+  commitMs = 0;
   /** Answers the next numbered requests with these instead of executing them. */
   readonly refusals: (ErrorCode | 'unknown')[] = [];
   /** Longer lists are split into several replies. */
@@ -253,7 +255,7 @@ export class FakeCluster implements Dialer {
       connection.node.unsaid.push(() => this.#tell(connection, frame));
       return;
     }
-    this.#clock.after(latencyMs, () => {
+    this.#clock.after(latencyMs + ('n' in frame ? this.commitMs : 0), () => {
       if (!connection.broken) connection.listener.received(JSON.stringify(frame));
     });
   }
