@@ -56,19 +56,7 @@ export class IndexFile {
       try {
         for (const id of gone) this.#forget(id);
         for (const id of removed) this.#remove(id);
-        for (const { id, conversation, sequence, sentMs, text, scopes } of documents) {
-          database.run('insert or replace into words(rowid, text, scope) values (?, ?, ?)', [
-            id,
-            indexed(text),
-            scopes.join(' '),
-          ]);
-          database.run('insert or replace into message values (?, ?, ?, ?)', [
-            id,
-            this.#number(conversation),
-            sequence,
-            sentMs,
-          ]);
-        }
+        this.#insert(documents);
         for (const [id, progress] of progressById) this.#advance(this.#number(id), progress);
         database.exec('commit');
       } catch (error) {
@@ -105,6 +93,34 @@ export class IndexFile {
 
   close(): void {
     this.#database.close();
+  }
+
+  #insert(documents: IndexBatch['documents']): void {
+    this.#runForEach(
+      'insert or replace into message values (?, ?, ?, ?)',
+      documents.map(({ id, conversation, sequence, sentMs }) => [
+        id,
+        this.#number(conversation),
+        sequence,
+        sentMs,
+      ]),
+    );
+    // FTS5 writes a new segment whenever an id is lower than the one before it.
+    this.#runForEach(
+      'insert or replace into words(rowid, text, scope) values (?, ?, ?)',
+      documents
+        .toSorted((a, b) => a.id - b.id)
+        .map(({ id, text, scopes }) => [id, indexed(text), scopes.join(' ')]),
+    );
+  }
+
+  #runForEach(sql: string, rows: readonly (string | number)[][]): void {
+    const statement = this.#database.prepare(sql);
+    try {
+      for (const row of rows) statement.run(row);
+    } finally {
+      statement.finalize();
+    }
   }
 
   /** The half-open range of ids that covers the period. It may hold other messages too: imported ones have old times and new ids. */
