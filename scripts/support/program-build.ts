@@ -43,6 +43,8 @@ export async function buildPrograms(checkout: string): Promise<readonly string[]
     // V8 scans the whole source at each start, and keeps it in memory.
     minifyWhitespace: true,
     lineLimit: 200,
+    // They are in licenses.txt. With one character beyond ASCII, a file is decoded more slowly.
+    legalComments: 'none',
     write: false,
   });
   // Other programs may start at the same time: they find each file whole.

@@ -6,8 +6,11 @@ import { preparedName } from './name-preparation.ts';
 
 const code = /```[\s\S]*?(?:```|$)|`[^`\n]+`/g;
 const word = String.raw`([\p{L}\p{M}\p{N}._-]{1,${limits.nameMaxChars + 1}})`;
-/** After a Latin letter or a digit, `@` belongs to an e-mail address. */
-const mention = new RegExp(String.raw`(?<![\p{Script=Latin}\p{N}/@])[@＠﹫]${word}|^${word}[:,]\s`, 'gu');
+/** After a Latin letter or a digit, `@` belongs to an e-mail address. The escapes are its full-width and small forms. */
+const mention = new RegExp(
+  String.raw`(?<![\p{Script=Latin}\p{N}/@])[@\uff20\ufe6b]${word}|^${word}[:,]\s`,
+  'gu',
+);
 /** What may follow a name: punctuation, or a script that is written without spaces. */
 const nameEnd =
   /^[._-]*(?:$|[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Thai}])/u;
