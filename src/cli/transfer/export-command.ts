@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { encodeJsonLines } from '../../base/json-lines.ts';
 import { decodeStream } from '../../base/text-decoding.ts';
 import { operatorClient, printFailure } from '../cluster/operator-command.ts';
 import { type Arguments, refuseOperands } from '../program/arguments.ts';
@@ -25,7 +26,7 @@ export async function exportChat(args: Arguments, operands: readonly string[]): 
         if (kind === 'unreadable') unreadable += 1;
       },
     );
-    const text = args.has('json-database') ? databaseText(lines, printNote) : textOf(lines);
+    const text = args.has('json-database') ? databaseText(lines, printNote) : encodeJsonLines(lines);
     // The export contains password hashes.
     if (file !== undefined) await writeWhole(file, text);
     else await pipeline(Readable.from(text, { objectMode: false }), process.stdout, { end: false });
@@ -48,10 +49,6 @@ async function* counted(
     see(line);
     yield line;
   }
-}
-
-async function* textOf(lines: AsyncIterable<Line>): AsyncGenerator<string, void, void> {
-  for await (const line of lines) yield `${JSON.stringify(line)}\n`;
 }
 
 async function* databaseText(

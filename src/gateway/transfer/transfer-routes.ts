@@ -1,7 +1,9 @@
 /** `/admin/export` and `/admin/import`, for operators. */
+
 import { Readable } from 'node:stream';
 import { type Static, Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { encodeJsonLines } from '../../base/json-lines.ts';
 import { MIB } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Exporter } from './exporter.ts';
@@ -42,7 +44,7 @@ export function addTransferRoutes(scope: FastifyInstance, options: TransferRoute
   );
   const sendLines = (reply: FastifyReply, lines: Lines): FastifyReply => {
     // Buffers by bytes rather than lines, which hold up to half a megabyte.
-    const stream = Readable.from(textOf(lines), { objectMode: false });
+    const stream = Readable.from(encodeJsonLines(lines), { objectMode: false });
     stream.on('error', (error) => logger.warn({ cause: error.message }, 'an export ended early'));
     return reply.type('application/x-ndjson; charset=utf-8').send(stream);
   };
@@ -69,8 +71,4 @@ export function addTransferRoutes(scope: FastifyInstance, options: TransferRoute
       return sendLines(reply, newExporter(request.query.files !== 'no').lines());
     },
   );
-}
-
-async function* textOf(lines: Lines): AsyncGenerator<string, void, void> {
-  for await (const line of lines) yield `${JSON.stringify(line)}\n`;
 }
