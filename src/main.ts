@@ -16,7 +16,7 @@ import {
 import type { Disk } from './base/disk.ts';
 import { CodedError } from './base/errors.ts';
 import { EXIT_SOFTWARE, exitCodeFor } from './base/exit-codes.ts';
-import { steerHeapGrowth } from './base/heap-growth.ts';
+import { collectStartupGarbage, steerHeapGrowth } from './base/heap-growth.ts';
 import { jsonLogger, type LogLevel } from './base/json-logger.ts';
 import type { Logger } from './base/logger.ts';
 import { adminCommand, programCommand } from './base/package-files.ts';
@@ -254,6 +254,7 @@ async function start(node: Node): Promise<void> {
   const { handle, gateway } = node;
   try {
     await handle.start();
+    collectStartupGarbage();
     node.files.start();
     node.search.start();
     await gateway.listen();

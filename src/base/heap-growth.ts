@@ -1,4 +1,5 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import type { Clock } from './clock.ts';
 import { MIB } from './limits.ts';
 
@@ -17,4 +18,11 @@ export function steerHeapGrowth(clock: Clock): void {
     `--heap-growing-percent=${Math.min(growthPercent.max, Math.max(growthPercent.min, percent))}`,
   );
   clock.after(checkMs, () => steerHeapGrowth(clock), checkMs);
+}
+
+/** Loading a large state leaves almost as much garbage, which a busy node would keep for minutes. Blocks the thread. */
+export function collectStartupGarbage(): void {
+  if (getHeapStatistics().used_heap_size < headroomBytes) return;
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc()');
 }

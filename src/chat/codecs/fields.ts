@@ -144,7 +144,8 @@ export function list<Value>(field: Field<Value>): Field<readonly Value[]> {
     read(reader) {
       const values: Value[] = [];
       for (let left = reader.count(); left > 0; left--) values.push(field.read(reader));
-      return values;
+      // A copy has no spare capacity, which is 16 elements after the first `push`.
+      return values.slice();
     },
     texts: (values) => values.map((value) => field.texts(value).join(' ')),
   };

@@ -2,6 +2,9 @@
 import { limits } from '../../base/limits.ts';
 import type { AccountId, MembershipData } from '../vocabulary/types.ts';
 
+/** Shared by nearly all memberships. */
+const none: readonly number[] = [];
+
 export class Membership implements MembershipData {
   readonly account: AccountId;
   readonly joinedIndex: number;
@@ -11,7 +14,7 @@ export class Membership implements MembershipData {
   /** The same. May be above `delivered`: who replies has read, even if another device has not received the message. */
   #read: number;
   /** Ascending, all above `delivered` + 1. */
-  #outOfOrderAcks: number[];
+  #outOfOrderAcks: readonly number[];
 
   constructor(data: MembershipData) {
     this.account = data.account;
@@ -19,7 +22,7 @@ export class Membership implements MembershipData {
     this.joinedBehind = data.joinedBehind;
     this.#delivered = data.delivered;
     this.#read = data.read;
-    this.#outOfOrderAcks = [...data.outOfOrderAcks];
+    this.#outOfOrderAcks = data.outOfOrderAcks.length === 0 ? none : [...data.outOfOrderAcks];
   }
 
   get delivered(): number {
@@ -60,17 +63,14 @@ export class Membership implements MembershipData {
     if (sequence === this.#delivered + 1) return this.deliver(sequence, last);
     if (sequence > last || this.isDelivered(sequence)) return false;
     if (this.#outOfOrderAcks.length >= limits.outOfOrderAcksPerMember) return false;
-    this.#outOfOrderAcks.push(sequence);
-    this.#outOfOrderAcks.sort((a, b) => a - b);
+    this.#outOfOrderAcks = [...this.#outOfOrderAcks, sequence].sort((a, b) => a - b);
     return true;
   }
 
   #absorb(): void {
-    while (this.#outOfOrderAcks.length > 0) {
-      const first = this.#outOfOrderAcks[0] ?? 0;
-      if (first > this.#delivered + 1) return;
-      this.#delivered = Math.max(this.#delivered, first);
-      this.#outOfOrderAcks.shift();
-    }
+    if (this.#outOfOrderAcks.length === 0) return;
+    for (const sequence of this.#outOfOrderAcks)
+      if (sequence === this.#delivered + 1) this.#delivered = sequence;
+    this.#outOfOrderAcks = this.#outOfOrderAcks.filter((sequence) => sequence > this.#delivered);
   }
 }

@@ -41,21 +41,24 @@ export function rowType<Id extends string | number, Key extends object, Of exten
     decode: (id, value) =>
       readAll(value, (reader) => {
         if (reader.byte() !== version) throw new MalformedBytes('unknown version');
-        return { ...parseId(id), ...fields.read(reader) };
+        // With two spreads, V8 gives each row a hidden class of its own.
+        return Object.assign({}, parseId(id), fields.read(reader));
       }),
   };
 }
 
 class DataRow<Data> implements Row {
-  readonly key: string;
   data: Data;
   noted = false;
-  readonly #type: Pick<RowType<never, Data>, 'encode'>;
+  readonly #type: RowType<string | number, Data>;
 
-  constructor(key: string, data: Data, type: Pick<RowType<never, Data>, 'encode'>) {
-    this.key = key;
+  constructor(data: Data, type: RowType<string | number, Data>) {
     this.data = data;
     this.#type = type;
+  }
+
+  get key(): string {
+    return this.#type.prefix + this.#type.idOf(this.data);
   }
 
   encode(): Uint8Array {
@@ -131,7 +134,7 @@ export class Table<Id extends string | number, Data> {
       known.data = data;
       return known;
     }
-    const row = new DataRow(this.#type.prefix + id, data, this.#type);
+    const row = new DataRow(data, this.#type);
     this.#rows.set(id, row);
     return row;
   }
