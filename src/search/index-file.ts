@@ -6,7 +6,8 @@ import type { Hit, IndexBatch, IndexProgress, IndexQuestion, Period } from './po
 import { indexed } from './words.ts';
 
 /** Increase it when tables or tokens change: an index of another format is replaced. */
-const format = 5;
+const format = 6;
+const dayMs = 86_400_000;
 
 const unbounded = Number.MAX_SAFE_INTEGER;
 
@@ -18,7 +19,7 @@ const schema = `
     first integer not null, sequence integer not null, revision integer not null);
   create table message(id integer primary key, conversation integer not null, sequence integer not null,
     sent integer not null);
-  create index message_time on message(sent);
+  create table day(start integer primary key, first_id integer not null, last_id integer not null);
   create index message_place on message(conversation, sequence);
   pragma user_version = ${format};
 `;
@@ -105,6 +106,11 @@ export class IndexFile {
         sentMs,
       ]),
     );
+    this.#runForEach(
+      `insert into day values (?, ?, ?) on conflict do update
+         set first_id = min(first_id, excluded.first_id), last_id = max(last_id, excluded.last_id)`,
+      idsByDay(documents),
+    );
     // FTS5 writes a new segment whenever an id is lower than the one before it.
     this.#runForEach(
       'insert or replace into words(rowid, text, scope) values (?, ?, ?)',
@@ -123,11 +129,11 @@ export class IndexFile {
     }
   }
 
-  /** The half-open range of ids that covers the period. It may hold other messages too: imported ones have old times and new ids. */
+  /** The half-open range of ids that covers the period's days. It may hold other messages too: imported ones have old times and new ids. */
   #idsIn({ sinceMs, untilMs }: Period): readonly [number, number] {
     const row = this.#database.get(
-      'select min(id) as first, max(id) as last from message where sent >= ? and sent < ?',
-      [sinceMs, untilMs],
+      'select min(first_id) as first, max(last_id) as last from day where start > ? and start < ?',
+      [sinceMs - dayMs, untilMs],
     );
     return [Number(row?.first ?? 0), Number(row?.last ?? -1) + 1];
   }
@@ -221,4 +227,15 @@ export class IndexFile {
     this.#database.run('delete from conversation where number = ?', [number]);
     this.#numbers.delete(conversation);
   }
+}
+
+/** Rows of the table `day`. */
+function idsByDay(documents: IndexBatch['documents']): number[][] {
+  const days = new Map<number, number[]>();
+  for (const { id, sentMs } of documents) {
+    const startMs = Math.floor(sentMs / dayMs) * dayMs;
+    const [, first = id, last = id] = days.get(startMs) ?? [];
+    days.set(startMs, [startMs, Math.min(first, id), Math.max(last, id)]);
+  }
+  return [...days.values()];
 }

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import sqlite from 'node-sqlite3-wasm';
 import t from 'tap';
+import { seededRandom } from '../../src/base/prng.ts';
 import { IndexFile } from '../../src/search/index-file.ts';
 import { document, question, temporaryPath } from './support/index.ts';
 
@@ -231,6 +232,31 @@ t.test(
     t.same(find('', 10, 20), [3], 'without words');
     t.same(find('report', 41, 50), []);
     t.same(find('report', 40, 20), []);
+    index.close();
+  },
+);
+
+t.test(
+  'index: any period finds exactly its messages, in whichever order and batches they came',
+  async (t) => {
+    const index = new IndexFile(temporaryPath(t));
+    const random = seededRandom(1);
+    const anyTime = (): number => Date.UTC(2026, 0, 1, 6 * random.below(40)) - random.below(2);
+    const documents = Array.from({ length: 60 }, (_, at) => ({
+      ...document(1 + ((37 * at) % 60), 'word', ['lobby']),
+      sentMs: anyTime(),
+    }));
+    for (const from of [0, 20, 40]) index.write({ ...none, documents: documents.slice(from, from + 20) });
+    const periods = Array.from({ length: 300 }, () => ({ sinceMs: anyTime(), untilMs: anyTime() }));
+    const newestFirst = documents.toSorted((a, b) => b.id - a.id);
+    t.same(
+      periods.map((period) =>
+        index.find(question('word', ['lobby'], { period, limit: 60 })).map(({ id }) => id),
+      ),
+      periods.map(({ sinceMs, untilMs }) =>
+        newestFirst.filter(({ sentMs }) => sentMs >= sinceMs && sentMs < untilMs).map(({ id }) => id),
+      ),
+    );
     index.close();
   },
 );

@@ -9,7 +9,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { type Random, seededRandom } from '../../../src/base/prng.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { ChildIndex } from '../../../src/search/child-index.ts';
-import type { SearchDocument } from '../../../src/search/ports.ts';
+import type { IndexQuestion, SearchDocument } from '../../../src/search/ports.ts';
 import { readWords } from '../../../src/search/words.ts';
 
 export interface SearchRow {
@@ -28,10 +28,12 @@ export interface SearchFigures {
 const vocabulary = 30_000;
 const wordsPerMessage = 12;
 const accounts = 5_000;
+const partnersEach = 10;
 const groups = 200;
 const ownGroups = 50;
 const batch = 256;
 const asked = 200;
+const messageEveryMs = 10_000;
 
 export async function measureSearch(
   messages: number,
@@ -54,16 +56,21 @@ export async function measureSearch(
       told(row);
       rows.push(row);
     }
-    return { messages, indexedPerSecond, rows };
+    const period = { sinceMs: 0, untilMs: (messages / 2) * messageEveryMs };
+    const dated = await ask(index, 'a word in the older half', commonWord, random, { period });
+    told(dated);
+    return { messages, indexedPerSecond, rows: [...rows, dated] };
   } finally {
     await index.stop();
     await rm(root, { recursive: true, force: true });
   }
 }
 
+const commonWord = (random: Random): string => `${wordAt(random.below(20))} `;
+
 /** Typical queries. Words with a rank below 100 appear in every few messages. */
 const questions: Readonly<Record<string, (random: Random) => string>> = {
-  'a common word': (random) => `${wordAt(random.below(20))} `,
+  'a common word': commonWord,
   'a rare word': (random) => `${wordAt(5_000 + random.below(20_000))} `,
   'two common words': (random) => `${wordAt(random.below(20))} ${wordAt(random.below(20))} `,
   'a common and a rare word': (random) =>
@@ -82,6 +89,7 @@ async function ask(
   question: string,
   typed: (random: Random) => string,
   random: Random,
+  filter: Pick<IndexQuestion, 'period'> = {},
 ): Promise<SearchRow> {
   const times: number[] = [];
   let hits = 0;
@@ -90,7 +98,15 @@ async function ask(
     for (let group = 0; group < ownGroups; group++) scopes.push(`g${random.below(groups)}`);
     const words = readWords(typed(random));
     const startMs = performance.now();
-    const found = await index.find({ words, scopes, also: [], conversation: null, before: null, limit: 20 });
+    const found = await index.find({
+      words,
+      scopes,
+      also: [],
+      conversation: null,
+      before: null,
+      limit: 20,
+      ...filter,
+    });
     times.push(performance.now() - startMs);
     hits += found.length;
   }
@@ -103,9 +119,11 @@ function documentAt(id: number, random: Random): SearchDocument {
   const words = Array.from({ length: wordsPerMessage }, () => wordAt(rank(random)));
   const group = random.below(groups);
   const isDirect = id % 2 === 0;
-  const scopes = isDirect ? [`a${random.below(accounts)}`, `a${random.below(accounts)}`] : [`g${group}`];
+  const from = random.below(accounts);
+  const to = (from + 1 + random.below(partnersEach)) % accounts;
+  const scopes = isDirect ? [`a${from}`, `a${to}`] : [`g${group}`];
   const conversation = isDirect ? `d:${scopes[0]}:${scopes[1]}` : `g:${group}`;
-  return { id, conversation, sequence: id, sentMs: id, text: words.join(' '), scopes };
+  return { id, conversation, sequence: id, sentMs: id * messageEveryMs, text: words.join(' '), scopes };
 }
 
 function rank(random: Random): number {
