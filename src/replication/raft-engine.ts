@@ -418,8 +418,8 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     });
   }
 
-  #applied({ term, proposals, events }: AppliedSlice<Result, Event>): void {
-    for (const applied of events) this.#onApplied.notify(applied);
+  #applied({ index, term, proposals, events }: AppliedSlice<Result, Event>): void {
+    if (events.length > 0) this.#onApplied.notify({ index, events });
     this.#proposals.applied(proposals, term);
     this.#reads.applied();
   }

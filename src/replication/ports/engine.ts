@@ -10,7 +10,7 @@ export type Outcome<Result> =
   /** The command may have been applied, or may still be. */
   | { readonly kind: 'unknown' };
 
-/** The events of one applied entry. */
+/** The events of entries that were applied together, up to `index`. */
 export interface AppliedEvents<Event> {
   readonly index: number;
   readonly events: readonly Event[];

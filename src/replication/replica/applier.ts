@@ -11,7 +11,6 @@ import {
   noMembers,
   requireKnownFormat,
 } from '../formats/members.ts';
-import type { AppliedEvents } from '../ports/engine.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 
 /** Longest run of applying before the event loop continues. */
@@ -37,7 +36,7 @@ export interface AppliedSlice<Result, Event> {
   readonly term: number;
   /** Proposals of this node. */
   readonly proposals: readonly AppliedProposal<Result>[];
-  readonly events: readonly AppliedEvents<Event>[];
+  readonly events: readonly Event[];
 }
 
 export interface ApplierPorts<Result, Event> {
@@ -168,7 +167,7 @@ export class Applier<Result, Event> {
     const { clock, store, machine } = this.#options;
     const endMs = clock.monotonicMs() + SLICE_MS;
     const proposals: AppliedProposal<Result>[] = [];
-    const events: AppliedEvents<Event>[] = [];
+    const events: Event[] = [];
     const finished: Message[] = [];
     const before = this.#mark.index;
     let count = 0;
@@ -202,7 +201,7 @@ export class Applier<Result, Event> {
     return withinBudget;
   }
 
-  #apply(entry: Entry, proposals: AppliedProposal<Result>[], events: AppliedEvents<Event>[]): void {
+  #apply(entry: Entry, proposals: AppliedProposal<Result>[], events: Event[]): void {
     const { index, term } = entry;
     // Already covered by a snapshot.
     if (index <= this.#mark.index) return;
@@ -220,7 +219,7 @@ export class Applier<Result, Event> {
     const applied = this.#options.machine.apply({ index, time, format: this.#directory.format, command });
     const { wallMs, clusterMs } = time;
     this.#mark = { index, term, wallMs, clusterMs, engine: this.#mark.engine };
-    if (applied.events.length > 0) events.push({ index, events: applied.events });
+    for (const event of applied.events) events.push(event);
     if (this.#options.isOwn(tag)) proposals.push({ tag, index, result: applied.result });
   }
 
