@@ -1,6 +1,7 @@
 import t from 'tap';
 import { comparisonTable, medianRows } from '../../scripts/support/bench/comparison.ts';
 import { comparisonPicture } from '../../scripts/support/bench/comparison-picture.ts';
+import { measureExport } from '../../scripts/support/bench/growth.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
 import type { BenchRow } from '../../scripts/support/bench/run.ts';
 import { connect } from '../../src/client/index.ts';
@@ -28,4 +29,6 @@ t.test('bench: a populated cluster has its people and messages, and takes more',
     t.match(await client.send(`#${group}`, 'one more'), { kind: 'receipt', value: { sequence: 5_001 } });
     await client.close();
   }
+  const [headAndEnd, accounts, groups, members] = [2, 50, 1, 50];
+  t.match(await measureExport(cluster, 1), { exportLines: headAndEnd + accounts + groups + members + 5_001 });
 });

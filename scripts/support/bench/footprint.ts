@@ -90,11 +90,20 @@ export async function cpuOf(pids: readonly number[]): Promise<number> {
 }
 
 /** In MiB. */
-export async function memoryOf(pids: readonly number[]): Promise<number> {
+export function memoryOf(pids: readonly number[]): Promise<number> {
+  return sumOfMappings(pids, /^Pss:\s+(\d+) kB$/m);
+}
+
+/** In MiB, without mapped files. */
+export function anonymousMemoryOf(pids: readonly number[]): Promise<number> {
+  return sumOfMappings(pids, /^Anonymous:\s+(\d+) kB$/m);
+}
+
+async function sumOfMappings(pids: readonly number[], field: RegExp): Promise<number> {
   const all = await Promise.all(
     pids.map(async (pid) => {
       const shares = await readFile(`/proc/${pid}/smaps_rollup`, 'utf8').catch(() => '');
-      return Number(/^Pss:\s+(\d+) kB$/m.exec(shares)?.[1] ?? 0) / 1_024;
+      return Number(field.exec(shares)?.[1] ?? 0) / 1_024;
     }),
   );
   return all.reduce((sum, mib) => sum + mib, 0);

@@ -1,13 +1,15 @@
-/** A cluster with a long history: the start and the memory of a node, and the cost of a message beside that in an empty cluster. */
+/** A cluster with a long history: the start and the memory of a node, the cost of a message beside that in an empty cluster, and an export. */
+
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MIB } from '../../../src/base/limits.ts';
 import { stateDirectory } from '../../../src/store/pointer.ts';
+import { operatorOf } from '../../../test/harness/administrator.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { compare } from './comparison.ts';
 import { conclaveTarget } from './conclave-target.ts';
-import { cpuOf, memoryOf, restartMs } from './footprint.ts';
+import { anonymousMemoryOf, cpuOf, memoryOf, restartMs } from './footprint.ts';
 import { populate } from './population.ts';
 import type { BenchPlan } from './run.ts';
 import type { LoadSettings } from './target.ts';
@@ -16,6 +18,7 @@ const messagesPerAccount = 10;
 const maxAccounts = 100_000;
 const accountsPerSession = 10;
 const rounds = 3;
+const lineFeed = 10;
 const maxSettleSeconds = 600;
 /** CPU time of all nodes in a second. */
 const settledMs = 300;
@@ -51,6 +54,29 @@ export async function measureGrowth(
     emptyPerSecond: fresh?.perSecond,
     cpuSecondsPer10k: full?.serverCpuSecondsPer10k,
     emptyCpuSecondsPer10k: fresh?.serverCpuSecondsPer10k,
+    ...(await measureExport(grown, id)),
+  };
+}
+
+/** The node's part of an export. Its memory is without the store's mapped files, which the kernel takes back when it needs to. */
+export async function measureExport(cluster: RealCluster, id: number) {
+  const pids = [cluster.process(id).pid];
+  const operator = await operatorOf(cluster, id);
+  const { term } = await cluster.leader();
+  const [startMs, cpuBeforeMs] = [performance.now(), await cpuOf(pids)];
+  let exportLines = 0;
+  const failure = await operator.read('/admin/export?files=no', async (pieces) => {
+    for await (const piece of pieces) {
+      for (let at = piece.indexOf(lineFeed); at >= 0; at = piece.indexOf(lineFeed, at + 1)) exportLines++;
+    }
+  });
+  if (failure !== null) throw new Error(`The export failed: ${failure.text}`);
+  return {
+    exportLines,
+    exportSeconds: Math.round((performance.now() - startMs) / 1_000),
+    exportCpuMicrosPerLine: Math.round((1_000 * ((await cpuOf(pids)) - cpuBeforeMs)) / exportLines),
+    exportAnonymousMib: Math.round(await anonymousMemoryOf(pids)),
+    exportElections: (await cluster.leader()).term - term,
   };
 }
 
