@@ -216,7 +216,10 @@ async function searchOnly(): Promise<number> {
   if (!json) console.log(`${'200 questions each'.padEnd(28)}           p50 ms    p99 ms`);
   const figures = await measureSearch(numbers.search, describeRow);
   if (json) console.log(JSON.stringify(figures));
-  else console.log(`${figures.messages} messages, indexed at ${figures.indexedPerSecond} per second`);
+  else
+    console.log(
+      `${figures.messages} messages, indexed at ${figures.indexedPerSecond} per second (the first at ${figures.emptyIndexedPerSecond})`,
+    );
   return 0;
 }
 

@@ -21,7 +21,9 @@ export interface SearchRow {
 
 export interface SearchFigures {
   readonly messages: number;
+  /** In transactions of a node's size: the last messages, and the first. */
   readonly indexedPerSecond: number;
+  readonly emptyIndexedPerSecond: number;
   readonly rows: readonly SearchRow[];
 }
 
@@ -31,7 +33,9 @@ const accounts = 5_000;
 const partnersEach = 10;
 const groups = 200;
 const ownGroups = 50;
-const batch = 256;
+const nodeBatch = 256;
+const fillBatch = 16_384;
+const maxTimedMessages = 50_000;
 const asked = 200;
 const messageEveryMs = 10_000;
 
@@ -43,13 +47,10 @@ export async function measureSearch(
   const index = new ChildIndex(join(root, 'index.db'), systemClock, silentLogger);
   try {
     const random = seededRandom(1);
-    const startMs = performance.now();
-    for (let first = 1; first <= messages; first += batch) {
-      const count = Math.min(batch, messages - first + 1);
-      const documents = Array.from({ length: count }, (_, at) => documentAt(first + at, random));
-      await index.write({ documents, progressById: [], gone: [], removed: [] });
-    }
-    const indexedPerSecond = Math.round(messages / ((performance.now() - startMs) / 1_000));
+    const timed = Math.min(maxTimedMessages, messages >> 1);
+    const emptyIndexedPerSecond = await fill(index, [0, timed], nodeBatch, random);
+    await fill(index, [timed, messages - timed], fillBatch, random);
+    const indexedPerSecond = await fill(index, [messages - timed, messages], nodeBatch, random);
     const rows: SearchRow[] = [];
     for (const [question, typed] of Object.entries(questions)) {
       const row = await ask(index, question, typed, random);
@@ -59,11 +60,27 @@ export async function measureSearch(
     const period = { sinceMs: 0, untilMs: (messages / 2) * messageEveryMs };
     const dated = await ask(index, 'a word in the older half', commonWord, random, { period });
     told(dated);
-    return { messages, indexedPerSecond, rows: [...rows, dated] };
+    return { messages, indexedPerSecond, emptyIndexedPerSecond, rows: [...rows, dated] };
   } finally {
     await index.stop();
     await rm(root, { recursive: true, force: true });
   }
+}
+
+/** Returns the messages a second. */
+async function fill(
+  index: ChildIndex,
+  [after, last]: readonly [number, number],
+  batch: number,
+  random: Random,
+): Promise<number> {
+  const startMs = performance.now();
+  for (let done = after; done < last; done += batch) {
+    const length = Math.min(batch, last - done);
+    const documents = Array.from({ length }, (_, at) => documentAt(done + at + 1, random));
+    await index.write({ documents, progressById: [], gone: [], removed: [] });
+  }
+  return Math.round((1_000 * (last - after)) / (performance.now() - startMs));
 }
 
 const commonWord = (random: Random): string => `${wordAt(random.below(20))} `;
