@@ -19,8 +19,8 @@ const slowFrom = 1;
 const timeoutMs = 240_000;
 /** Pages in a browser, nodes as services, simulations of many seeds. */
 const long = /^(browser|simulation|ops\/(container|growth|install|proxies|service))\b/;
-/** Packs the checkout, which replaces the programs that other tests start. */
-const alone = /^package\//;
+/** One packs the checkout, which replaces the programs that other tests start. The other fails if a node gets no CPU for 300 ms. */
+const alone = /^(package\/|cluster\/overload$)/;
 /** These run npm. Others need no extra certificates, which cost each process that they start 0.1 s. */
 const online = /^(package|ops)\//;
 const offlineEnv = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };

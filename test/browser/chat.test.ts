@@ -209,7 +209,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
       await until('the name became an emoji', patienceMs, async () => (await typed()).endsWith('🚀'));
       t.equal(await typed(), 'now **or never** 🎉 🚀');
       await page.keyboard.press('Enter');
-      const row = page.getByRole('article').filter({ hasText: 'now or never 🎉 🚀' });
+      const row = page.locator('article[data-sequence]').filter({ hasText: 'now or never 🎉 🚀' });
       await row.locator('strong', { hasText: 'or never' }).waitFor();
       await row.hover();
       await page.getByRole('button', { name: 'React' }).click();
@@ -343,7 +343,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
       await say(hal.page, 'something rude');
       await hal.page.locator('#composer').fill('half a thought');
 
-      const row = gil.page.getByRole('article').filter({ hasText: 'something rude' });
+      const row = gil.page.locator('article[data-sequence]').filter({ hasText: 'something rude' });
       await row.hover();
       await row.getByRole('button', { name: 'More actions' }).click();
       await gil.page.getByRole('button', { name: 'Delete' }).click();

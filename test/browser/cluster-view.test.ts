@@ -55,6 +55,7 @@ await inBrowser({ label: 'cluster-view' }, async (env) => {
     await waitForEvent(page, `Knoten ${leader} hat die Führung übergeben`);
     t.equal(await leaderOf(env), other);
     t.same(errors, []);
+    await page.close();
   });
 
   for (const [name, address] of [
@@ -82,6 +83,7 @@ await inBrowser({ label: 'cluster-view' }, async (env) => {
     const { page } = await env.open(env.url(1, path), { width: 360, height: 720 });
     await page.getByText('All 3 nodes are up.').waitFor();
     t.ok(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'));
+    await page.close();
   });
 
   t.test(
@@ -128,6 +130,8 @@ await inBrowser({ label: 'cluster-view' }, async (env) => {
       const asked = await chat.page.getByLabel('Password').count();
       t.equal(asked, 0, 'the login of the chat is also valid here');
       t.same(errors, []);
+      await page.close();
+      await chat.page.close();
     },
   );
 

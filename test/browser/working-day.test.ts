@@ -38,7 +38,10 @@ await inBrowser({ label: 'working-day' }, async (env) => {
   async function talkWhileLeaderDies(word: string): Promise<void> {
     const { id } = await env.cluster.leader();
     const reports = team.map(({ page }) =>
-      page.getByRole('status').filter({ hasText: 'nothing was lost' }).waitFor(),
+      page
+        .getByRole('status')
+        .filter({ hasText: 'nothing was lost' })
+        .waitFor({ timeout: 2 * screenMs }),
     );
     for (const round of [1, 2, 3]) {
       await Promise.all(

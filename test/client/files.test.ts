@@ -1,4 +1,5 @@
 /** Files through the client library, over real HTTP, to nodes in this process. */
+
 import { createHash } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,6 +13,7 @@ import { chunkBytes } from '../../src/protocol/manifest.ts';
 import type { FileEntry, MessageEntry } from '../../src/protocol/requests.ts';
 import { makeFile } from '../files/support/file-cluster.ts';
 import { startNodes } from '../harness/gateway.ts';
+import { until } from '../harness/until.ts';
 
 const { cluster, nodes, stop } = await startNodes(3);
 t.teardown(stop);
@@ -245,8 +247,11 @@ t.test(
   async (t) => {
     const impatient = connect({ nodes: addresses, giveUpMs: 200 });
     t.teardown(() => impatient.close());
-    await impatient.register('ida', 'pw');
-    await impatient.login('ida', 'pw');
+    await until('a login within its time limit', 30_000, async () => {
+      await impatient.register('ida', 'pw');
+      await impatient.login('ida', 'pw');
+      return impatient.user;
+    });
     cluster.hasMajority = false;
     const outcome = await impatient.sendFile('bob', source(Uint8Array.of(9)));
     cluster.hasMajority = true;

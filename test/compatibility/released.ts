@@ -60,7 +60,6 @@ async function buildPrograms(root: string, target: string): Promise<string> {
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    sourcemap: true,
     plugins: [sourceAddresses],
     logLevel: 'warning',
   });

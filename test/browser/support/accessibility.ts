@@ -14,7 +14,7 @@ interface AxeResults {
 
 const source = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const rules = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
-const run = `axe.run(document, { runOnly: ${JSON.stringify(rules)}, resultTypes: ['violations', 'passes'] })`;
+const run = `axe.run(document, { runOnly: ${JSON.stringify(rules)}, resultTypes: ['violations'] })`;
 
 /** One line per violation. Rejects when axe could not check anything. */
 export async function violationsOf(page: Page): Promise<readonly string[]> {

@@ -100,6 +100,7 @@ export class Person {
   async select(message: Locator): Promise<void> {
     if (this.#device === 'mouse') return await message.hover();
     if (this.#device === 'finger') return await message.tap({ position: { x: 5, y: 10 } });
+    await message.waitFor();
     await this.keys('Control+ArrowUp');
     await this.#reach(message, 'ArrowUp');
   }

@@ -1,8 +1,10 @@
 /** Calls the API operations for administrators. */
+
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import type { Test } from 'tap';
 import { freePorts } from '../../harness/ports.ts';
 import type { RealCluster } from '../../harness/real-cluster.ts';
+import { until } from '../../harness/until.ts';
 import type { Person } from './api-person.ts';
 import { type DocumentedApi, needsLogin, type RequestInput } from './documented-api.ts';
 
@@ -78,6 +80,14 @@ async function useGroupPort(t: Test, ann: Person): Promise<void> {
 }
 
 export async function useNodes(t: Test, cluster: RealCluster, ann: Person): Promise<void> {
+  // Nodes that could not open a group's port keep the alarm until their next poll.
+  for (const { id } of cluster.nodes) {
+    await until(
+      `node ${id} has no alarm`,
+      30_000,
+      async () => (await cluster.status(id))?.alarms.length === 0,
+    );
+  }
   const leader = await cluster.leader();
   t.match(await ann.get('nodeView'), { profile: 'loopback-demo', leader: leader.id, alarms: [] });
   await changeMembers(t, ann);
