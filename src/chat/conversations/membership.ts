@@ -68,9 +68,12 @@ export class Membership implements MembershipData {
   }
 
   #absorb(): void {
-    if (this.#outOfOrderAcks.length === 0) return;
-    for (const sequence of this.#outOfOrderAcks)
-      if (sequence === this.#delivered + 1) this.#delivered = sequence;
-    this.#outOfOrderAcks = this.#outOfOrderAcks.filter((sequence) => sequence > this.#delivered);
+    let absorbed = 0;
+    for (const sequence of this.#outOfOrderAcks) {
+      if (sequence > this.#delivered + 1) break;
+      this.#delivered = Math.max(this.#delivered, sequence);
+      absorbed++;
+    }
+    if (absorbed > 0) this.#outOfOrderAcks = this.#outOfOrderAcks.slice(absorbed);
   }
 }
