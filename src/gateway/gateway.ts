@@ -205,7 +205,7 @@ export class Gateway {
       origins: () => this.#origins(),
       greeting: this.#greeting(),
       admit: (address) => this.#edge.admit(address),
-      onSlash: (socket, address, admission) => this.#lines.openSlash(socket, address, admission),
+      onSlash: (...connection) => this.#lines.openSlash(...connection),
       onSocket: (socket, address, admission) => this.#edge.openNative(socket, address, admission),
       operationsToken: this.#operationsToken(),
       operators,

@@ -1,4 +1,6 @@
 /** The HTTP port: the native protocol at `/ws`, the slash dialect at `/slash`, web pages, and endpoints for operators. */
+
+import type { Socket } from 'node:net';
 import websocket from '@fastify/websocket';
 import {
   type FastifyError,
@@ -53,7 +55,7 @@ export interface HttpOptions {
   /** Directory of the web pages. Default: where `npm install` builds them. */
   readonly root?: string;
   /** The slash dialect at `/slash`. */
-  readonly onSlash: (socket: WebSocket, address: string, admission: Admission) => void;
+  readonly onSlash: (socket: WebSocket, stream: Socket, address: string, admission: Admission) => void;
   readonly onSocket: (socket: NativeSocket, address: string, admission: Admission) => void;
   /** Called before the upgrade of a WebSocket. */
   readonly admit: (address: string) => Admission;
@@ -133,7 +135,7 @@ export function buildHttp(options: HttpOptions): FastifyInstance {
       const admission = admissions.get(request.raw);
       connections.leave(request.raw.socket);
       // The line dialects cannot resume a session.
-      if (admission?.kind === 'free') options.onSlash(socket, request.ip, admission);
+      if (admission?.kind === 'free') options.onSlash(socket, request.raw.socket, request.ip, admission);
       else if (admission?.limit == null) socket.terminate();
       else socket.close(tryAgainLater, refusalText(admission.limit));
     });

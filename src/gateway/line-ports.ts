@@ -1,4 +1,6 @@
 /** The ports of one node that speak lines: the chat port, listeners of one dialect, and ports of groups. */
+
+import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { listenHost, type NodeConfig, nodeConfig } from '../base/config.ts';
 import { isLoopback } from '../base/loopback.ts';
@@ -129,11 +131,11 @@ export class LinePorts {
   }
 
   /** For a WebSocket of the HTTP port. */
-  openSlash(socket: WebSocket, address: string, admission: Admission): void {
+  openSlash(socket: WebSocket, stream: Socket, address: string, admission: Admission): void {
     const { clock, timeouts, counters } = this.#shared;
     counters.chatConnections += 1;
     const open = this.#dialects.at(fixedListener);
-    const lines = new LineConnection(new FrameLines(socket, clock, address), {
+    const lines = new LineConnection(new FrameLines(socket, stream, clock, address), {
       clock,
       timeouts,
       dialect: 'slash',

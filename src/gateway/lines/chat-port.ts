@@ -157,7 +157,7 @@ export class ChatPort {
   }
 
   #speakFrames(frames: WebSocket, socket: Socket, address: string | null, admission: Admission): void {
-    this.#speak(socket, new FrameLines(frames, this.#options.clock, address), admission);
+    this.#speak(socket, new FrameLines(frames, socket, this.#options.clock, address), admission);
   }
 
   #speak(socket: Socket, transport: LineTransport, admission: Admission): void {

@@ -4,6 +4,7 @@ import { limits } from '../../base/limits.ts';
 import type { Line } from '../../protocol/lines.ts';
 import type { NativeSocket } from '../native/native-socket.ts';
 import type { LineReader, LineTransport, Taken } from './line-connection.ts';
+import { WriteProgress, type WrittenStream } from './write-progress.ts';
 
 const pollMs = 5;
 /** The only subprotocol with binary frames. */
@@ -21,9 +22,12 @@ export class FrameLines implements LineTransport {
   readonly started = '';
   readonly #socket: FrameSocket;
   readonly #clock: Clock;
+  readonly #progress: WriteProgress;
 
-  constructor(socket: FrameSocket, clock: Clock, address: string | null) {
+  /** `stream` carries the frames of `socket`. */
+  constructor(socket: FrameSocket, stream: WrittenStream, clock: Clock, address: string | null) {
     this.#socket = socket;
+    this.#progress = new WriteProgress(stream);
     this.#clock = clock;
     this.address = address;
   }
@@ -47,11 +51,9 @@ export class FrameLines implements LineTransport {
     const lines = this.#isBinary ? texts.map((line) => Buffer.from(line)) : texts;
     const last = lines.pop();
     for (const line of lines) this.#socket.send(line);
-    if (last === undefined) taken?.();
-    else
-      this.#socket.send(last, (error) => {
-        if (error == null) taken?.();
-      });
+    const callbacks = taken === undefined ? [] : [taken];
+    if (last === undefined) this.#progress.follow(callbacks);
+    else this.#socket.send(last, this.#progress.begin(callbacks));
   }
 
   async drained(): Promise<boolean> {

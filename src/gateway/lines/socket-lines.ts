@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { limits } from '../../base/limits.ts';
 import { LineSplitter } from '../../protocol/lines.ts';
 import type { LineReader, LineTransport, Taken } from './line-connection.ts';
+import { WriteProgress } from './write-progress.ts';
 
 interface Batch {
   readonly parts: string[];
@@ -18,13 +19,13 @@ export class SocketLines implements LineTransport {
   readonly #splitter = new LineSplitter();
   #batch: Batch = { parts: [], taken: [] };
   #scheduled = false;
-  /** Callbacks of the newest unfinished write; null when all is taken. */
-  #newest: Taken[] | null = null;
+  readonly #progress: WriteProgress;
   #drained: (() => void)[] = [];
   readonly #onClose = new Set<() => void>();
 
   constructor(socket: Socket) {
     this.#socket = socket;
+    this.#progress = new WriteProgress(socket);
     this.address = socket.remoteAddress ?? null;
     socket.on('drain', () => this.#resolveDrained());
     socket.on('close', () => {
@@ -108,16 +109,8 @@ export class SocketLines implements LineTransport {
     if (parts.length === 0 && taken.length === 0) return;
     this.#batch = { parts: [], taken: [] };
     if (!this.#isOpen) return;
-    if (parts.length === 0) {
-      if (this.#newest === null) callAll(taken);
-      else this.#newest.push(...taken);
-      return;
-    }
-    this.#newest = taken;
-    this.#socket.write(parts.join(''), (error) => {
-      if (this.#newest === taken) this.#newest = null;
-      if (!error) callAll(taken);
-    });
+    if (parts.length === 0) this.#progress.follow(taken);
+    else this.#socket.write(parts.join(''), this.#progress.begin(taken));
   }
 
   #resolveDrained(): void {

@@ -77,7 +77,7 @@ function connect() {
   const socket = new FakeSocket();
   const sessions: SlowSession[] = [];
   const clock = new VirtualClock();
-  const lines = new LineConnection(new FrameLines(socket, clock, null), {
+  const lines = new LineConnection(new FrameLines(socket, { destroyed: false }, clock, null), {
     clock,
     timeouts: { halfLineMs: 1_000, silentMs: 1_000 },
     dialect: 'slash',
