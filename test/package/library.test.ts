@@ -1,7 +1,7 @@
 /** The packages as people get them: packed, installed into a separate project and used there, in plain Node. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFile, cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -33,6 +33,13 @@ t.before(async () => {
   const packed = [stdout, client.stdout].map((text) => `./${text.trim().split('\n').at(-1)}`);
   // Offline: they bring everything that they need.
   await run('npm', ['install', '--offline', '--no-audit', '--no-fund', ...packed], { cwd: project });
+});
+
+t.test('package: its installation compiles nothing', async (t) => {
+  for (const name of ['argon2', 'classic-level']) {
+    const files = await readdir(join(project, 'node_modules', 'conclave', 'node_modules', name));
+    t.notOk(files.includes('build'), name);
+  }
 });
 
 t.test('package: conclave/raft runs in plain Node and needs no other package', async (t) => {
