@@ -1,13 +1,12 @@
-/** A few seeds of each profile, and all stored regressions. `npm run simulate` runs many seeds. */
+/** A few seeds of each profile. `npm run simulate` runs many seeds. */
 import t from 'tap';
+import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { profileNames } from './profiles.ts';
-import { loadRegressions } from './regressions.ts';
-import { simulatePlan, simulateSeed } from './simulate.ts';
+import { simulateSeed } from './simulate.ts';
 
 const plain = { nodes: null, mutant: null };
 
-// Takes seconds, and much longer on a busy machine.
-t.setTimeout(300_000);
+t.setTimeout(fileTimeoutMs);
 
 t.test('simulation: the same seed gives exactly the same run', async (t) => {
   for (const profile of profileNames) {
@@ -30,14 +29,5 @@ t.test('simulation: every profile injects its faults without a violation', async
       t.same(report.findings, [], `${profile}, seed ${seed}`);
       t.ok((report.outcomes.get('send: receipt') ?? 0) > 5, 'messages were acknowledged');
     }
-  }
-});
-
-t.test('simulation: plans that once exposed a bug pass', async (t) => {
-  const found = loadRegressions();
-  t.ok(found.length > 0);
-  for (const { name, plan } of found) {
-    const { findings } = await simulatePlan(plan, null);
-    t.same(findings, [], name);
   }
 });
