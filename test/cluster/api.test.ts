@@ -213,7 +213,8 @@ t.test('files: a file uploaded through two nodes is sent and fetched, whole and 
   };
   const sent = await ann.get('sendFile', { params: { conversation: 'bob' }, body: description });
   const params = { id: Number(sent.index) };
-  t.same((await bob.ask('downloadFile', { params })).bytes, file.content);
+  // `t.same` would block for seconds, in which the node closes its idle connections.
+  t.equal(Buffer.compare((await bob.ask('downloadFile', { params })).bytes, file.content), 0);
   const part = await bob.ask('downloadFile', { params, headers: { range: 'bytes=10-19' } });
   t.equal(part.status, 206);
   t.same(part.bytes, file.content.subarray(10, 20));
