@@ -81,7 +81,11 @@ const files = names.map((name) => ({
   program: join(directory, `${name}.test.js`),
   env: online.test(name) ? process.env : offlineEnv,
 }));
-const pool = { jobs: Number(options.jobs ?? 2 * availableParallelism()), timeoutMs, cwd: checkout };
+const pool = {
+  jobs: Number(options.jobs ?? Math.ceil(1.5 * availableParallelism())),
+  timeoutMs,
+  cwd: checkout,
+};
 await runFiles(
   files.filter(({ name }) => alone.test(name)),
   { ...pool, jobs: 1 },

@@ -11,6 +11,11 @@ const external = ['argon2', 'classic-level', 'node-sqlite3-wasm', 'esbuild', 'pl
 /** Programs that run load some of their files late. */
 const keptMs = 3_600_000;
 
+/** For CommonJS packages in a bundled module. */
+export const requireBanner = {
+  js: "import { createRequire as requireFor } from 'node:module'; const require = requireFor(import.meta.url);",
+};
+
 /** Names are not minified: stack traces show them. */
 const common = {
   bundle: true,
@@ -23,10 +28,7 @@ const common = {
   sourcemap: true,
   metafile: true,
   logLevel: 'warning',
-  // For CommonJS packages.
-  banner: {
-    js: "import { createRequire as requireFor } from 'node:module'; const require = requireFor(import.meta.url);",
-  },
+  banner: requireBanner,
 } as const satisfies BuildOptions;
 
 /** Returns the files that were bundled. */

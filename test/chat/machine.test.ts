@@ -4,6 +4,7 @@ import type { Proposal } from '../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../src/chat/commands/registry.ts';
 import { ChatMachine } from '../../src/chat/machine.ts';
 import type { ConversationView } from '../../src/chat/vocabulary/view.ts';
+import { anyText } from '../harness/any-text.ts';
 import { inKeyOrder, numbering, textTo, World } from './support/world.ts';
 
 const minute = 60_000;
@@ -26,7 +27,7 @@ const login = fc.record({ kind: fc.constant('login' as const), account, credenti
 const send = fc.record({
   kind: fc.constant('send' as const),
   to: fc.constantFrom(...names, ...names, '#team', '#Two', '#lobby', '#none'),
-  body: fc.record({ kind: fc.constant('text' as const), text: fc.string({ unit: 'binary' }) }),
+  body: fc.record({ kind: fc.constant('text' as const), text: anyText() }),
   replyTo: fc.constantFrom(null, null, null, 1, 3),
   wantsReceipt: fc.boolean(),
 });

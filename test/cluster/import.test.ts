@@ -11,8 +11,9 @@ import { ms, samples } from '../cli/transfer/support/samples.ts';
 import { programArguments } from '../harness/built-programs.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 import { until } from '../harness/until.ts';
+import { fileTimeoutMs } from './support/file-timeout.ts';
 
-t.setTimeout(180_000);
+t.setTimeout(fileTimeoutMs);
 const cluster = await RealCluster.start({ label: 'import' });
 t.teardown(() => cluster.dispose());
 const { root } = cluster;

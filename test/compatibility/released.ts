@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
+import { requireBanner } from '../../scripts/support/program-build.ts';
 import { checkout } from '../harness/built-programs.ts';
 
 export interface Released {
@@ -56,7 +57,9 @@ async function buildPrograms(root: string, target: string): Promise<string> {
     outdir: unfinished,
     bundle: true,
     splitting: true,
-    packages: 'external',
+    // Loading the other packages file by file would slow down each start.
+    external: ['argon2', 'classic-level', 'node-sqlite3-wasm', 'esbuild', '@fastify/swagger-ui'],
+    banner: requireBanner,
     format: 'esm',
     platform: 'node',
     target: 'node20',

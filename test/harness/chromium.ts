@@ -6,6 +6,27 @@ import type { Browser } from 'playwright-core';
 export const lacksChromium =
   "needs a browser (Debian package chromium, or CONCLAVE_CHROMIUM with another's path)";
 
+const disabledFeatures = [
+  // Hidden pages of the address bar, which cost each window more than a second of CPU.
+  'WebUIOmniboxPopup',
+  'WebUIOmniboxAimPopup',
+  'SpareRendererForSitePerProcess',
+  // Our flag replaces Playwright's, which turns off these. They cause background traffic or disturb its control of pages.
+  'AimEnabled',
+  'AvoidCorsURLLoaderRestartOnRedirect',
+  'AvoidUnnecessaryBeforeUnloadCheckSync',
+  'DestroyProfileOnBrowserClose',
+  'HttpsFirstBalancedModeAutoEnable',
+  'HttpsUpgrades',
+  'LensOverlay',
+  'MediaRouter',
+  'NetworkTimeServiceQuerying',
+  'OptimizationHints',
+  'PaintHolding',
+  'PreconnectToSearch',
+  'ThirdPartyStoragePartitioning',
+];
+
 export function chromiumPath(): string | null {
   const path = process.env.CONCLAVE_CHROMIUM ?? '/usr/bin/chromium';
   return existsSync(path) ? path : null;
@@ -26,6 +47,7 @@ export async function launchChromium(executablePath: string): Promise<Browser> {
       '--disable-background-networking',
       '--disable-component-update',
       '--disable-sync',
+      `--disable-features=${disabledFeatures.join(',')}`,
       // Renders the same on every machine.
       '--font-render-hinting=none',
       '--force-color-profile=srgb',

@@ -151,5 +151,5 @@ export async function metric(node: Pick<TestNode, 'httpPort'>, name: string): Pr
 
 /** Waits for the condition, without a deadline: the test's own timeout applies. */
 export async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
+  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 1));
 }

@@ -4,12 +4,13 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 import { connect } from '../../src/client/index.ts';
+import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { checkout, programArguments } from '../harness/built-programs.ts';
 import { NodeProcess } from '../harness/node-process.ts';
 import { freePorts } from '../harness/ports.ts';
 import { until } from '../harness/until.ts';
 
-t.setTimeout(180_000);
+t.setTimeout(fileTimeoutMs);
 const readyMs = 60_000;
 const password = 'correct horse battery';
 

@@ -3,12 +3,13 @@ import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
+import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { checkout } from '../harness/built-programs.ts';
 import { LineClient } from '../harness/line-client.ts';
 import { freePorts } from '../harness/ports.ts';
 import { bootMachine, skip } from './support/machine.ts';
 
-t.setTimeout(180_000);
+t.setTimeout(fileTimeoutMs);
 
 t.test('install: a node runs after npm install and one command', { skip }, async (t) => {
   const shared = t.testdir({});

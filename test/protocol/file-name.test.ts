@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import t from 'tap';
 import { numberedName, safeFileName, safeMediaType } from '../../src/protocol/file-name.ts';
+import { anyText } from '../harness/any-text.ts';
 
 t.test('file name: harmless names are not changed', async (t) => {
   const names = ['a', 'report.pdf', 'Grüße aus Köln.txt', '写真.png', 'v1.2.tar.gz', 'no extension'];
@@ -56,7 +57,7 @@ t.test('file name: a long name is shortened but keeps its extension', async (t) 
 
 t.test('file name: the result is always a safe base name, and a safe name is not changed again', async () => {
   fc.assert(
-    fc.property(fc.string({ unit: 'binary', maxLength: 400 }), (wish) => {
+    fc.property(anyText({ maxLength: 400 }), (wish) => {
       const name = safeFileName(wish);
       const isSafe =
         name !== '' &&

@@ -4,15 +4,16 @@ import { escapeLine } from '../../src/protocol/escape.ts';
 import { formatMsgid, sequenceOfMsgid } from '../../src/protocol/irc/identifiers.ts';
 import { formatLine, packItems, parseLine } from '../../src/protocol/irc/message.ts';
 import { byteLength, parseText, splitText } from '../../src/protocol/irc/text.ts';
+import { anyText } from '../harness/any-text.ts';
 
 const runs = { seed: 18, numRuns: 500 };
 const printable = fc.constantFrom(...'ab1 :;=@\\,é€😀');
 const anyChar = fc.oneof(
   printable,
   fc.constantFrom(...'\r\n\0\x01\x03\x1b\u202e'),
-  fc.string({ unit: 'binary', maxLength: 1 }),
+  anyText({ maxLength: 1 }),
 );
-const anyText = fc.string({ unit: anyChar, maxLength: 400, size: 'max' });
+const longText = fc.string({ unit: anyChar, maxLength: 400, size: 'max' });
 
 t.test('irc codec: reads the forms that clients send', async (t) => {
   for (const [line, ...wanted] of [
@@ -47,7 +48,7 @@ t.test('irc codec: reads back what it writes', async (t) => {
 });
 
 t.test('irc codec: no content adds a line, a tag, a parameter or a control character', async (t) => {
-  const property = fc.property(anyText, anyText, anyText, (tag, word, text) => {
+  const property = fc.property(longText, longText, longText, (tag, word, text) => {
     const line = formatLine({ tags: { tag }, command: 'X', params: [word], text }).slice(0, -2);
     const { tags, params, isTooLong } = parseLine(line);
     return !/\p{Cc}|\p{Cs}/u.test(line) && tags.size === 1 && params.length === 2 && !isTooLong;
@@ -56,7 +57,7 @@ t.test('irc codec: no content adds a line, a tag, a parameter or a control chara
 });
 
 t.test('irc codec: splitting loses nothing but blank lines', async (t) => {
-  const property = fc.property(anyText, fc.integer({ min: 4, max: 60 }), (text, maxBytes) => {
+  const property = fc.property(longText, fc.integer({ min: 4, max: 60 }), (text, maxBytes) => {
     fc.pre(text.trim() !== '' && !text.includes('\t'));
     const parts = splitText(text, maxBytes);
     const joined = parts.map((part) => (part.isContinuation ? '' : '\n') + part.text).join('');

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import t from 'tap';
 import { type Line, LineSplitter } from '../../src/protocol/lines.ts';
+import { anyText } from '../harness/any-text.ts';
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 
@@ -26,7 +27,7 @@ t.test(
 );
 
 t.test('property: the lines do not depend on how the bytes are divided into chunks', async () => {
-  const line = fc.string({ unit: 'binary', maxLength: 30 }).map((text) => text.replace(/[\n\r\0]/g, ''));
+  const line = anyText({ maxLength: 30 }).map((text) => text.replace(/[\n\r\0]/g, ''));
   fc.assert(
     fc.property(fc.array(line), fc.infiniteStream(fc.integer({ min: 1, max: 7 })), (all, sizes) => {
       const bytes = bytesOf(all.map((text) => `${text}\r\n`).join(''));

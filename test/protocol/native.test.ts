@@ -4,6 +4,7 @@ import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
 import type { NativeFrame, NativeReply } from '../../src/protocol/native.ts';
 import { encodeNative, packNative, parseNative } from '../../src/protocol/native-codec.ts';
+import { anyText } from '../harness/any-text.ts';
 
 const session = '0123456789abcdef'.repeat(2);
 const secret = '0123456789abcdef'.repeat(4);
@@ -116,29 +117,21 @@ t.test(
 );
 
 t.test('property: parsing never throws, and accepted requests equal the JSON input', async () => {
-  const value = fc.oneof(
-    fc.string({ unit: 'binary' }),
-    fc.integer(),
-    fc.double(),
-    fc.constant(null),
-    fc.boolean(),
-  );
+  const value = fc.oneof(anyText(), fc.integer(), fc.double(), fc.constant(null), fc.boolean());
   const key = fc.constantFrom('op', 'n', 'low', 'q', 'to', 'text', 'user', 'x', '__proto__', 'toString');
   const pair = fc
     .tuple(key, value)
     .map(([name, given]) => `${JSON.stringify(name)}:${JSON.stringify(given)}`);
   const object = fc.array(pair, { maxLength: 6 }).map((pairs) => `{${pairs.join(',')}}`);
   const frame = fc.oneof(
-    fc.string({ unit: 'binary' }),
+    anyText(),
     fc.json(),
     object,
     fc.array(object, { maxLength: 4 }).map((objects) => `[${objects.join(',')}]`),
-    fc
-      .tuple(fc.constantFrom(...requests), fc.nat(), fc.string({ unit: 'binary', maxLength: 2 }))
-      .map(([request, at, put]) => {
-        const text = JSON.stringify(request);
-        return text.slice(0, at % text.length) + put + text.slice((at % text.length) + 1);
-      }),
+    fc.tuple(fc.constantFrom(...requests), fc.nat(), anyText({ maxLength: 2 })).map(([request, at, put]) => {
+      const text = JSON.stringify(request);
+      return text.slice(0, at % text.length) + put + text.slice((at % text.length) + 1);
+    }),
   );
   fc.assert(
     fc.property(frame, (text) => {

@@ -17,6 +17,7 @@ import {
   type Reply,
   type Success,
 } from '../../src/protocol/requests.ts';
+import { anyText } from '../harness/any-text.ts';
 
 /** Returns the request, the error text of an invalid line, or the kind of any other result. */
 function parsed(line: string): unknown {
@@ -227,7 +228,7 @@ t.test(
     t.equal(escapeLine('\u001b[31m\u009b\u007f\u0000'), '\\x1b[31m\\x9b\\x7f\\x00');
     t.equal(escapeLine('\u202eevil\u2066\u2028'), '\\u202eevil\\u2066\\u2028');
     fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), (text) => {
+      fc.property(anyText(), (text) => {
         const line = formatPipePush({ from: 'ann', to: 'bob', text });
         return !/[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/u.test(line);
       }),
@@ -237,10 +238,7 @@ t.test(
 );
 
 t.test('pipe: parsing never throws, and error texts contain no line breaks', async () => {
-  const field = fc.oneof(
-    fc.string({ unit: 'binary' }),
-    fc.constantFrom('1', '6', 'd', 'h', '#g', '999999999999'),
-  );
+  const field = fc.oneof(anyText(), fc.constantFrom('1', '6', 'd', 'h', '#g', '999999999999'));
   fc.assert(
     fc.property(fc.array(field, { maxLength: 5 }), (fields) => {
       const result = parsePipe(fields.join('|'));

@@ -2,10 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 import { replay } from '../../scripts/support/simulate/replay.ts';
+import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { loadRegressions } from '../simulation/regressions.ts';
 
-// Takes seconds, and much longer on a busy machine.
-t.setTimeout(300_000);
+t.setTimeout(fileTimeoutMs);
 
 t.test('replay: the trace of a failing run is complete and ends with the violation', async (t) => {
   const plan = loadRegressions().find(({ name }) => name.startsWith('idle-state-failure'))?.plan ?? null;

@@ -1,5 +1,6 @@
 /** Every mutant is detected by a checker. `npm run simulate -- --mutants` searches from seed 1, with a larger budget. */
 import t from 'tap';
+import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { firstSeeds } from './mutants/first-seeds.ts';
 import { mutants } from './mutants/list.ts';
 import type { RunReport } from './run.ts';
@@ -26,8 +27,7 @@ async function runsWithoutMutant(): Promise<readonly RunReport[]> {
   return reports;
 }
 
-// Takes seconds, and much longer on a busy machine.
-t.setTimeout(300_000);
+t.setTimeout(fileTimeoutMs);
 
 t.test('mutants: every planted bug is detected, and replaced methods are restored afterwards', async (t) => {
   const before = await runsWithoutMutant();

@@ -1,12 +1,12 @@
 import t from 'tap';
+import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { shrink } from './shrink.ts';
 import { planOf, simulatePlan } from './simulate.ts';
 import { Trace } from './trace.ts';
 
 const options = { seed: 2, seconds: 30, nodes: null, profile: null, mutant: 'apply-twice' };
 
-// Takes seconds, and much longer on a busy machine.
-t.setTimeout(300_000);
+t.setTimeout(fileTimeoutMs);
 
 t.test('shrink: a failing plan is reduced to a small one that fails in the same way', async (t) => {
   const plan = planOf(options);

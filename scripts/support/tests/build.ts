@@ -4,8 +4,9 @@
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { extname, join, sep } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Loader, type Plugin } from 'esbuild';
+import { requireBanner } from '../program-build.ts';
 
 /** Of runs that were killed. */
 const keptMs = 3_600_000;
@@ -34,17 +35,15 @@ export async function buildTests(checkout: string, files: readonly string[]): Pr
     sourcesContent: false,
     logLevel: 'warning',
     external: packagesOutside(checkout),
-    // For CommonJS packages.
-    banner: {
-      js: "import { createRequire as requireFor } from 'node:module'; const require = requireFor(import.meta.url);",
-    },
+    alias: { 'async-hook-domain': fileURLToPath(new URL('domain.ts', import.meta.url)) },
+    banner: requireBanner,
     plugins: [keepAddresses(checkout)],
   });
   return directory;
 }
 
 /** Their many modules take 0.4 s to load in each process otherwise. */
-const bundled = new Set(['tap', 'fast-check']);
+const bundled = new Set(['tap', 'yaml', 'fast-check']);
 
 /** Those with native code, and those that only tests and scripts use. */
 function packagesOutside(checkout: string): string[] {
@@ -58,6 +57,9 @@ function packagesOutside(checkout: string): string[] {
   return ['esbuild', ...named.filter((name) => !bundled.has(name))];
 }
 
+/** Not in the text of `requireBanner`. */
+const ownAddress = /(?<!requireFor\()import\.meta\.url/g;
+
 /** Modules find files beside their source. Those of `src/` are told that they are built programs, so they start built programs as well. */
 function keepAddresses(checkout: string): Plugin {
   const built = join(checkout, 'dist', 'programs', 'test.js');
@@ -70,7 +72,7 @@ function keepAddresses(checkout: string): Plugin {
         if (!text.includes('import.meta.url')) return;
         const address = pathToFileURL(path.startsWith(join(checkout, 'src') + sep) ? built : path).href;
         return {
-          contents: text.replaceAll('import.meta.url', JSON.stringify(address)),
+          contents: text.replace(ownAddress, JSON.stringify(address)),
           loader: extname(path).slice(1) as Loader,
         };
       });

@@ -16,11 +16,12 @@ import { type Command, fingerprintCommand } from '../../../src/chat/commands/reg
 import { isGlob, matchesGlob } from '../../../src/chat/names/glob.ts';
 import { isName } from '../../../src/chat/names/names.ts';
 import type { Message } from '../../../src/chat/vocabulary/types.ts';
+import { anyText } from '../../harness/any-text.ts';
 import { sessionId, textTo } from '../support/world.ts';
 
 /** Well-formed texts of every kind: short and long, ASCII and not, with controls and a byte-order mark. */
 const text = fc.oneof(
-  fc.string({ unit: 'binary', maxLength: 60 }),
+  anyText({ maxLength: 60 }),
   fc.string({ maxLength: 400 }),
   fc.constantFrom(
     '',
@@ -173,7 +174,7 @@ t.test('codec: lone surrogates are encoded and counted as U+FFFD', async (t) => 
   ) ?? { command: null };
   t.match(command, { name: 'a\ufffdb' });
   fc.assert(
-    fc.property(fc.string({ unit: 'binary' }), fc.constantFrom('', '\ud83d', '\udcac'), (text, half) => {
+    fc.property(anyText(), fc.constantFrom('', '\ud83d', '\udcac'), (text, half) => {
       const whole = `${text}${half}${text}`;
       const bytes = new TextEncoder().encode(whole).length;
       return utf8Bytes(whole) === bytes && exceedsBytes(whole, bytes - 1) && !exceedsBytes(whole, bytes);

@@ -1,4 +1,6 @@
 /** The file stores of several nodes on memory disks. One shared object replaces the replicated state. */
+
+import { createHash } from 'node:crypto';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { seededRandom } from '../../../src/base/prng.ts';
 import { addressOf } from '../../../src/files/digest.ts';
@@ -53,8 +55,7 @@ export interface TestFile {
 }
 
 export function makeFile(bytes: number, seed = 1): TestFile {
-  const random = seededRandom(seed);
-  const content = Uint8Array.from({ length: bytes }, () => random.below(256));
+  const content = new Uint8Array(createHash('shake128', { outputLength: bytes }).update(`${seed}`).digest());
   const chunks: Uint8Array[] = [];
   for (let at = 0; at < bytes; at += chunkBytes) chunks.push(content.slice(at, at + chunkBytes));
   const manifest = { bytes, chunks: chunks.map(addressOf) };

@@ -15,6 +15,7 @@ import { FloodQueue, floodLines, LinePacer } from '../../../src/gateway/irc/line
 import { pingAfterMs, pingTimeoutMs } from '../../../src/gateway/irc/session.ts';
 import { hashSecret } from '../../../src/gateway/secrets/identifiers.ts';
 import { TransportSecurity } from '../../../src/tls/transport-security.ts';
+import { anyText } from '../../harness/any-text.ts';
 import { startNodes, until } from '../../harness/gateway.ts';
 import { testKeys } from '../../harness/keys.ts';
 import { NativeClient } from '../../harness/native-client.ts';
@@ -256,7 +257,7 @@ t.test('irc: every labelled command gets one response, whatever its parameters',
       'timestamp=0000-01-01T00:00:00Z',
       'é'.repeat(200),
     ),
-    fc.string({ unit: 'binary', maxLength: 5 }).filter((text) => !/[\n\0]/.test(text)),
+    anyText({ maxLength: 5 }).filter((text) => !/[\n\0]/.test(text)),
   );
   const command = fc.constantFrom(...[...commands.keys()].filter((name) => name !== 'QUIT'));
   const tags = fc.constantFrom(
