@@ -50,7 +50,7 @@ export class ElectionHints {
   /** There may be a majority now. */
   linkUp(): void {
     if (this.#options.driver.status().leader === NONE)
-      this.#begin(this.#options.random.below(FIRST_DELAY_MS + 1));
+      this.#begin(1 + this.#options.random.below(FIRST_DELAY_MS));
   }
 
   linkDown(member: MemberId): void {
@@ -118,16 +118,20 @@ export class ElectionHints {
 
   #after(delayMs: number): void {
     if (this.#stopped) return;
-    const { clock, random, driver, campaign } = this.#options;
     this.#timer?.cancel();
-    this.#timer = clock.after(delayMs, () => {
-      this.#timer = null;
-      const { role, leader } = driver.status();
-      if (clock.monotonicMs() >= this.#endMs || leader !== NONE) return;
-      // Campaigning again would discard the votes of a candidate.
-      if (this.#isVoteSplit || role !== 'candidate') campaign();
-      this.#isVoteSplit = false;
-      this.#after(STEP_MIN_MS + random.below(STEP_SPREAD_MS + 1));
-    });
+    // Even a timer of 0 ms would wait behind all clients that arrive from the lost leader.
+    if (delayMs === 0) this.#campaign();
+    else this.#timer = this.#options.clock.after(delayMs, () => this.#campaign());
+  }
+
+  #campaign(): void {
+    const { clock, random, driver, campaign } = this.#options;
+    this.#timer = null;
+    const { role, leader } = driver.status();
+    if (clock.monotonicMs() >= this.#endMs || leader !== NONE) return;
+    // Campaigning again would discard the votes of a candidate.
+    if (this.#isVoteSplit || role !== 'candidate') campaign();
+    this.#isVoteSplit = false;
+    this.#after(STEP_MIN_MS + random.below(STEP_SPREAD_MS + 1));
   }
 }

@@ -6,7 +6,7 @@ import { ElectionHints } from '../../../src/replication/replica/election-hints.t
 import { VirtualClock } from '../../harness/virtual-clock.ts';
 
 /** Whether voter 3, which ranks behind voter 2, campaigns at once when leader 1 is lost. */
-async function campaignsAtOnce(before: (hints: ElectionHints) => void): Promise<boolean> {
+function campaignsAtOnce(before: (hints: ElectionHints) => void): boolean {
   const clock = new VirtualClock();
   const status = { leader: 1, role: 'follower' } as BasicStatus;
   const driver = { status: () => status, forgetLeader: () => Object.assign(status, { leader: NONE }) };
@@ -24,13 +24,15 @@ async function campaignsAtOnce(before: (hints: ElectionHints) => void): Promise<
   hints.leaderElected(1);
   before(hints);
   hints.linkDown(1);
-  await clock.advance(2);
   return campaigns > 0;
 }
 
 t.test('election hints: a voter does not wait for one whose pre-vote it has just ignored', async (t) => {
   const ask = (hints: ElectionHints) => hints.observe(makeMessage('MsgPreVote', 3, 2, 2));
-  t.notOk(await campaignsAtOnce(() => undefined));
-  t.ok(await campaignsAtOnce(ask));
-  t.notOk(await campaignsAtOnce((hints) => [ask(hints), hints.heard(1)]), 'the leader was heard since');
+  t.notOk(campaignsAtOnce(() => undefined));
+  t.ok(campaignsAtOnce(ask));
+  t.notOk(
+    campaignsAtOnce((hints) => [ask(hints), hints.heard(1)]),
+    'the leader was heard since',
+  );
 });
