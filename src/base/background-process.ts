@@ -1,6 +1,7 @@
 /** Child processes for work that would block the event loop, such as hashing and search. */
 import { type ChildProcess, fork } from 'node:child_process';
-import { constants, setPriority } from 'node:os';
+import { readdirSync } from 'node:fs';
+import { constants, getPriority, setPriority } from 'node:os';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
 import { findProgram, type ProgramName } from './package-files.ts';
@@ -24,15 +25,24 @@ export function startInBackground({ program, args = [], env = {} }: BackgroundPr
   return child;
 }
 
+/** Added to the node's nice value. Beside a busy thread, hashing gets a third of the core, since logins wait for it; search gets a tenth. */
+export const priorities = { hashing: 3, search: 10 } as const;
+
 /** Call it once the process has started: on a busy machine, starting at low priority takes seconds. */
-export function giveWay(child: ChildProcess, logger: Logger): void {
+export function giveWay(child: ChildProcess, priority: number, logger: Logger): void {
   if (child.pid === undefined) return;
   try {
-    setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+    const nice = Math.min(getPriority() + priority, constants.priority.PRIORITY_LOW);
+    for (const thread of threadsOf(child.pid)) setPriority(thread, nice);
   } catch (error) {
     const cause = error instanceof Error ? error.message : 'unknown';
     logger.warn({ cause, program: child.spawnargs.at(-1) }, 'a background process runs at normal priority');
   }
+}
+
+/** On Linux each thread has its own priority, which new threads inherit (setpriority(2)). Elsewhere the process has one. */
+function threadsOf(pid: number): readonly number[] {
+  return process.platform === 'linux' ? readdirSync(`/proc/${pid}/task`).map(Number) : [pid];
 }
 
 /** Resolves when the process has exited. Kills it after a second. */

@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { endInBackground, giveWay, startInBackground } from '../base/background-process.ts';
+import { endInBackground, giveWay, priorities, startInBackground } from '../base/background-process.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
@@ -102,7 +102,7 @@ export class ChildIndex implements SearchIndex {
     const child = startInBackground({ program: 'search-index', args: [this.#path] });
     this.#child = child;
     child.on('message', (answer: IndexAnswer) => {
-      if (answer.id === null) giveWay(child, this.#logger);
+      if (answer.id === null) giveWay(child, priorities.search, this.#logger);
       else this.#take(answer);
     });
     child.on('error', (error) => this.#logger.error({ cause: error.message }, 'the search process failed'));

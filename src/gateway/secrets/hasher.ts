@@ -4,7 +4,7 @@
  * more.
  */
 import type { ChildProcess } from 'node:child_process';
-import { endInBackground, giveWay, startInBackground } from '../../base/background-process.ts';
+import { endInBackground, giveWay, priorities, startInBackground } from '../../base/background-process.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -159,7 +159,7 @@ export class ChildHasher implements Hasher {
     });
     this.#child = child;
     child.on('message', (answer: HashReply) => {
-      if (answer.id === null) giveWay(child, this.#logger);
+      if (answer.id === null) giveWay(child, priorities.hashing, this.#logger);
       else this.#answer(answer);
     });
     child.on('error', (error) => this.#logger.error({ cause: error.message }, 'the hashing process failed'));

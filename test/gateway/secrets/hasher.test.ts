@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
+import { getPriority } from 'node:os';
 import t from 'tap';
 import { limits } from '../../../src/base/limits.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
@@ -45,6 +46,11 @@ t.test('hasher: replaces a child process that dies and repeats its work', async 
 });
 
 t.test('hasher: runs the child process at a lower CPU priority', async (t) => {
-  const fields = readFileSync(`/proc/${hasher.pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
-  t.ok(Number(fields[16]) > 0, 'the nice value is positive');
+  const threads = readdirSync(`/proc/${hasher.pid}/task`).map(Number);
+  t.ok(threads.length > limits.hashConcurrency);
+  t.same(
+    threads.filter((thread) => getPriority(thread) <= 0),
+    [],
+    'also the threads that hash',
+  );
 });
