@@ -23,10 +23,10 @@ export interface IndexerOptions {
 
 const batchMessages = 256;
 const batchBytes = 256 * KIB;
-/** Pause between two transactions. */
+/** Pause after a full transaction. */
 const pauseMs = 100;
-/** Longer pause while more messages a second arrive, to leave the CPU to the chat. */
-const busyPauseMs = 1_000;
+/** Pause after any other, since each syncs the disk of the log; also while more messages a second arrive, to leave the CPU to the chat. */
+const longPauseMs = 1_000;
 const busyPerSecond = 1_000;
 /** Delay after the start, unless somebody searches before. */
 const startDelayMs = 120_000;
@@ -53,6 +53,7 @@ export class Indexer {
   #timer: Timer | null = null;
   #running: Promise<void> | null = null;
   #failures = 0;
+  #wasFull = false;
   #arrived = 0;
   #countedMs = 0;
   #stopped = false;
@@ -163,11 +164,11 @@ export class Indexer {
     });
   }
 
-  /** Depends on the rate of messages since the last transaction. */
   #pauseMs(): number {
+    if (this.#waiters.size > 0) return pauseMs;
     const nowMs = this.#options.clock.monotonicMs();
     const perSecond = (1_000 * this.#arrived) / Math.max(pauseMs, nowMs - this.#countedMs);
-    return perSecond > busyPerSecond ? busyPauseMs : pauseMs;
+    return this.#wasFull && perSecond <= busyPerSecond ? pauseMs : longPauseMs;
   }
 
   /** Writes one transaction. Returns whether there was anything to write. Never rejects. */
@@ -231,6 +232,7 @@ export class Indexer {
         else if (last === undefined || !isBehind(progress, last)) from.delete(id);
       }
     }
+    this.#wasFull = batch.remaining === 0;
     return batch.isEmpty ? null : batch.take();
   }
 

@@ -80,6 +80,23 @@ t.test('indexer: a search request makes it index all earlier messages at once', 
   await index.stop();
 });
 
+t.test('indexer: writes a steady chat in one transaction a second', async (t) => {
+  const index = new LocalIndex(temporaryPath(t));
+  const clock = new VirtualClock();
+  const indexer = makeIndexer(index, clock);
+  await advanceUntil(clock, () => indexer.missing === 0);
+  t.ok(clock.monotonicMs() < 120_500, 'a backlog has short pauses');
+  const before = index.batches.length;
+  for (let sent = 0; sent < 25; sent++) {
+    await ann.change({ op: 'send', to: 'bob', text: 'chatter' });
+    await clock.advance(100);
+  }
+  await advanceUntil(clock, () => indexer.missing === 0);
+  t.equal(index.batches.length - before, 3);
+  await indexer.stop();
+  await index.stop();
+});
+
 t.test('indexer: resumes where it stopped and indexes each message once', async (t) => {
   const path = temporaryPath(t);
   const clock = new VirtualClock();
