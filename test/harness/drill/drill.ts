@@ -3,7 +3,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../../src/base/prng.ts';
 import type { NodeStatus, RealCluster } from '../real-cluster.ts';
 import { quantile, worstGapMs } from './outages.ts';
-import { type LoadContext, type LoadResult, recoveryMs, runUnderLoad } from './under-load.ts';
+import {
+  type LoadContext,
+  type LoadResult,
+  leaderBeforeFault,
+  recoveryMs,
+  runUnderLoad,
+} from './under-load.ts';
 import { loadFailures } from './violations.ts';
 
 export interface DrillOptions {
@@ -90,7 +96,7 @@ async function killLeader(cluster: RealCluster, stage: LoadContext, killing: Kil
   let victim: NodeStatus | undefined;
   try {
     // Only the leader of the newest term counts: killing another node would prove nothing.
-    victim = await cluster.leader();
+    victim = await leaderBeforeFault(cluster, stage);
     const { id } = victim;
     const atMs = performance.now();
     if (hangs) cluster.signal(id, 'SIGSTOP');

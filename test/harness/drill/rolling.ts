@@ -6,7 +6,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { seededRandom } from '../../../src/base/prng.ts';
 import type { RealCluster, RealNode } from '../real-cluster.ts';
 import { quantile, worstGapMs } from './outages.ts';
-import { type LoadContext, type LoadResult, recoveryMs, runUnderLoad } from './under-load.ts';
+import {
+  type LoadContext,
+  type LoadResult,
+  leaderBeforeFault,
+  recoveryMs,
+  runUnderLoad,
+} from './under-load.ts';
 import { loadFailures } from './violations.ts';
 
 export interface RollingOptions {
@@ -98,7 +104,8 @@ async function restartUnderLoad(
   { id }: RealNode,
 ): Promise<Restart> {
   const alone = cluster.nodes.length === 1;
-  const leader = await cluster.leader();
+  const calmEndMs = performance.now();
+  const leader = await leaderBeforeFault(cluster, stage);
   const fromMs = performance.now();
   const exit = await cluster.end(id, 'SIGTERM');
   if (exit.code !== 0) throw new Error(`ended with ${exit.signal ?? `exit code ${exit.code}`}, not 0`);
@@ -113,7 +120,7 @@ async function restartUnderLoad(
   return {
     node: id,
     led: leader.id === id,
-    calmGapMs: round(worstGapMs(times, fromMs - calmMs, fromMs - calmMs / 3)),
+    calmGapMs: round(worstGapMs(times, calmEndMs - calmMs, calmEndMs - calmMs / 3)),
     stopGapMs: round(worstGapMs(times, fromMs, alone ? readyMs : stoppedMs)),
     wholeGapMs: round(worstGapMs(times, fromMs, readyMs)),
   };

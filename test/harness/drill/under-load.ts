@@ -1,7 +1,9 @@
 /** Runs writers and readers at a steady rate while the caller injects faults, then checks all guarantees. */
+
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '../../../src/base/prng.ts';
 import { judge, type Verdict } from '../../checkers/verdict.ts';
-import type { RealCluster } from '../real-cluster.ts';
+import type { NodeStatus, RealCluster } from '../real-cluster.ts';
 import { until } from '../until.ts';
 import { Cast } from './cast.ts';
 import { Load } from './load.ts';
@@ -32,6 +34,7 @@ export interface LoadResult extends LoadContext {
 }
 
 export const recoveryMs = 20_000;
+const quietMs = 100;
 const readersMs = 30_000;
 
 /**
@@ -62,6 +65,29 @@ export async function runUnderLoad(
   } finally {
     load.stop();
     cast.close();
+  }
+}
+
+/**
+ * The leader, right before a fault. Asking the nodes opens a connection to each, which delays receipts, so that lies `quietMs` back. The
+ * clients have seen no election since.
+ */
+export async function leaderBeforeFault(cluster: RealCluster, { cast }: LoadContext): Promise<NodeStatus> {
+  let elections = 0;
+  const removers = cast.members.map(({ client }) =>
+    client.onStatus(({ kind }) => {
+      if (kind === 'electing' || kind === 'leader') elections++;
+    }),
+  );
+  try {
+    return await until('one node stays leader', recoveryMs, async () => {
+      const before = elections;
+      const leader = await cluster.leader();
+      await delay(quietMs);
+      return elections === before && leader;
+    });
+  } finally {
+    for (const remove of removers) remove();
   }
 }
 
