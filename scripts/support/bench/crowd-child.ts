@@ -53,7 +53,7 @@ async function connectAll({ node, publicKey, people }: CrowdOrder & { kind: 'con
       const client = connect({ nodes: [node], trust, session });
       client.onMessage(({ text }) => {
         counts.deliveries++;
-        latenciesMs.push(performance.now() - Number.parseFloat(text));
+        latenciesMs.push(Math.round(performance.now() - Number.parseFloat(text)));
       });
       clients.push(client);
       writers.set(group, client);

@@ -17,6 +17,8 @@ import { formatFacts } from './table.ts';
 
 /** Whole groups, so that a sender and its readers share a clock. Each client has two sockets. */
 const peoplePerProcess = 100 * groupMembers;
+/** The first process has few clients. The others pause for their garbage collection, which people on devices of their own do not share. */
+const samplePeople = 10 * groupMembers;
 const settleMs = 4_000;
 const connectMs = 240_000;
 const recoveryMs = 60_000;
@@ -70,11 +72,15 @@ async function measureChat(crowd: Crowd, pid: number, seconds: number) {
   await crowd.ask({ kind: 'report' });
   const startMs = performance.now();
   const cpu = await cpuPercentOver(1_000 * seconds, pid, crowd);
-  const latenciesMs = (await crowd.ask({ kind: 'report' })).flatMap((report) => report.latenciesMs);
+  const reports = await crowd.ask({ kind: 'report' });
+  const latenciesMs = reports.flatMap((report) => report.latenciesMs);
+  const sampleMs = reports[0]?.latenciesMs ?? [];
   return {
     deliveriesPerSecond: Math.round((1_000 * latenciesMs.length) / (performance.now() - startMs)),
     p50Ms: Math.round(quantile(latenciesMs, 0.5)),
     p99Ms: Math.round(quantile(latenciesMs, 0.99)),
+    sampleP50Ms: Math.round(quantile(sampleMs, 0.5)),
+    sampleP99Ms: Math.round(quantile(sampleMs, 0.99)),
     nodeCpuPercent: cpu.node,
     loadCpuPercent: cpu.load,
   };
@@ -115,10 +121,10 @@ class Crowd {
     const { host, httpPort: port } = cluster.node(id);
     const publicKey = await readFile(join(cluster.root, 'keys', keyFiles.publicKey), 'utf8');
     const { path, flags } = findProgram('bench-crowd');
-    for (let from = 0; from < people.length; from += peoplePerProcess) {
+    for (let from = 0, to = samplePeople; from < people.length; from = to, to += peoplePerProcess) {
       const child = fork(path, { execArgv: [...flags] });
       this.#children.push(child);
-      const share = people.slice(from, from + peoplePerProcess);
+      const share = people.slice(from, to);
       await askChild(child, { kind: 'connect', node: { host, port }, publicKey, people: share });
     }
   }
