@@ -67,7 +67,7 @@ export class Client extends ClientRequests {
   #watch: ClientRequest | null = null;
   #isReplacingSession = false;
   #isSendScheduled = false;
-  #caughtUpWaiters: (() => void)[] = [];
+  readonly #caughtUpWaiters: (() => void)[] = [];
   #isClosed = false;
 
   constructor(options: ClientOptions) {
@@ -387,9 +387,7 @@ export class Client extends ClientRequests {
   }
 
   #resolveCaughtUp(): void {
-    const waiters = this.#caughtUpWaiters;
-    this.#caughtUpWaiters = [];
-    for (const resolve of waiters) resolve();
+    for (const resolve of this.#caughtUpWaiters.splice(0)) resolve();
   }
 
   // ——— time

@@ -26,7 +26,7 @@ export class FrameWriter {
   #scheduled = false;
   #isUrgent = false;
   #paused = false;
-  #waiting: (() => void)[] = [];
+  readonly #waiting: (() => void)[] = [];
 
   constructor(socket: NativeSocket, ports: FrameWriterPorts, taken: (bytes: number) => void) {
     this.#socket = socket;
@@ -104,9 +104,7 @@ export class FrameWriter {
   }
 
   #wake(): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const resolve of waiting) resolve();
+    while (this.#waiting.length > 0) this.#waiting.shift()?.();
   }
 }
 
