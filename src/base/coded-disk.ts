@@ -20,7 +20,7 @@ export function codedDisk(disk: Disk): Disk {
 
 function codedFile(path: string, file: DiskFile): DiskFile {
   return {
-    write: (bytes, offset) => coded(path, file.write(bytes, offset)),
+    write: (bytes, offset, mayBlock) => coded(path, file.write(bytes, offset, mayBlock)),
     sync: () => coded(path, file.sync()),
     truncate: (bytes) => coded(path, file.truncate(bytes)),
     close: () => coded(path, file.close()),

@@ -29,8 +29,8 @@ export interface DiskSpace {
 export type WriteMode = 'buffered' | 'through';
 
 export interface DiskFile {
-  /** Writes all bytes at the offset. */
-  write(bytes: Uint8Array, offset: number): Promise<void>;
+  /** Writes all bytes at the offset. `mayBlock`: the thread has nothing else to do, so it may wait for the disk itself. */
+  write(bytes: Uint8Array, offset: number, mayBlock?: boolean): Promise<void>;
   /** fdatasync: everything written so far is durable once this resolves. */
   sync(): Promise<void>;
   truncate(bytes: number): Promise<void>;

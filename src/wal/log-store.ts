@@ -8,7 +8,7 @@ export interface LogStore {
    * Resolves when the write is durable; concurrent calls share one fsync. Entries replace all from the first one's
    * index on. Calls resolve in order. After a failure, every call rejects with CodedError DISK_FAILED.
    */
-  append(write: { readonly hardState: HardState | null; readonly entries: readonly Entry[] }): Promise<void>;
+  append(write: LogWrite): Promise<void>;
   /** Moves the start of the log to `start`; resolves when this is durable. Without `keep`, all entries are removed. */
   restart(start: LogStart, keep: boolean): Promise<void>;
   /** Closes the log after a clean stop and writes the seal: last index, last term and chain value. */
@@ -16,6 +16,13 @@ export interface LogStore {
   /** Closes the log without a seal, after a failure. */
   close(): Promise<void>;
   readonly bytes: number;
+}
+
+export interface LogWrite {
+  readonly hardState: HardState | null;
+  readonly entries: readonly Entry[];
+  /** See `DiskFile.write`. Of appends that share an fsync, the last one decides. */
+  readonly mayBlock?: boolean;
 }
 
 /** The position before the first entry: the creation of the cluster, a compaction or a snapshot. */

@@ -5,7 +5,7 @@ import { CodedError } from '../base/errors.ts';
 import { MIB } from '../base/limits.ts';
 import type { Entry, HardState } from '../raft/types.ts';
 import { LogDamage } from './damage.ts';
-import type { LogStart, LogStore, RecoveredLog } from './log-store.ts';
+import type { LogStart, LogStore, LogWrite, RecoveredLog } from './log-store.ts';
 import { type LogTail, type Recovery, recover, type SegmentInfo } from './recovery.ts';
 import { salvageLog } from './salvage.ts';
 import { SEAL_NAME, writeSeal } from './seal.ts';
@@ -138,7 +138,7 @@ class DiskLog implements LogStore {
     return this.#segments.reduce((sum, segment) => sum + segment.bytes, 0);
   }
 
-  append(write: { readonly hardState: HardState | null; readonly entries: readonly Entry[] }): Promise<void> {
+  append(write: LogWrite): Promise<void> {
     const refusal = this.#refusal();
     if (refusal !== null) return Promise.reject(refusal);
     return new Promise((resolve, reject) => {
@@ -152,6 +152,7 @@ class DiskLog implements LogStore {
       }
       const batch = this.#currentBatch();
       const lengthBefore = batch.length;
+      batch.mayBlock = write.mayBlock === true;
       if (hardState !== null) {
         batch.addHardState(hardState);
         this.#hardState = hardState;
@@ -321,7 +322,7 @@ class DiskLog implements LogStore {
     }
     const { segment, offset } = batch.position;
     const writer = await this.#openWriter(segment, offset);
-    await writer.append(batch.content, offset);
+    await writer.append(batch.content, offset, batch.mayBlock);
     if (offset === 0) await this.#disk.syncDirectory(this.#directory);
     const info = this.#segments.find(({ number }) => number === segment);
     if (info !== undefined) info.bytes = offset + batch.length;

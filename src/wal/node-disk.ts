@@ -6,9 +6,12 @@ import type { Disk, DiskFile, WriteMode } from '../base/disk.ts';
 
 const FILE_MODE = 0o600;
 const DIRECTORY_MODE = 0o700;
+/** A write blocks the thread only after `FAST_WRITES` in a row took at most `FAST_WRITE_MS` each. */
+const FAST_WRITE_MS = 20;
+const FAST_WRITES = 16;
 
 /** The file system below `root` as a `Disk`. Writes use callbacks, which are faster than promises. */
-export function nodeDisk(root: string): Disk {
+export function nodeDisk(root: string, nowMs = (): number => performance.now()): Disk {
   const at = (path: string): string => {
     const relative = normalize(path);
     assert(!relative.startsWith('..') && !relative.startsWith('/'), 'a path stays within the data directory');
@@ -31,7 +34,7 @@ export function nodeDisk(root: string): Disk {
       const { bavail, blocks, bsize } = await files.statfs(root);
       return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
     },
-    open: (path, mode = 'buffered') => openFile(at(path), mode),
+    open: (path, mode = 'buffered') => openFile(at(path), mode, nowMs),
   };
 }
 
@@ -79,13 +82,13 @@ async function syncDirectory(path: string): Promise<void> {
   }
 }
 
-function openFile(path: string, mode: WriteMode): Promise<DiskFile> {
+function openFile(path: string, mode: WriteMode, nowMs: () => number): Promise<DiskFile> {
   const { O_RDWR, O_CREAT, O_DSYNC } = fs.constants;
   const flags = O_RDWR | O_CREAT | (mode === 'through' ? O_DSYNC : 0);
   return new Promise((resolve, reject) => {
     fs.open(path, flags, FILE_MODE, (error, descriptor) => {
       if (error) reject(error);
-      else resolve(new NodeFile(descriptor, mode === 'through'));
+      else resolve(new NodeFile(descriptor, mode === 'through', nowMs));
     });
   });
 }
@@ -93,26 +96,36 @@ function openFile(path: string, mode: WriteMode): Promise<DiskFile> {
 class NodeFile implements DiskFile {
   readonly #descriptor: number;
   readonly #isSynchronous: boolean;
+  readonly #nowMs: () => number;
   /** Set by `truncate`, which O_DSYNC does not make durable. */
   #unsynced = false;
+  /** Writes since the last slow one. */
+  #fastWrites = 0;
 
-  constructor(descriptor: number, isSynchronous: boolean) {
+  constructor(descriptor: number, isSynchronous: boolean, nowMs: () => number) {
+    this.#nowMs = nowMs;
     this.#descriptor = descriptor;
     this.#isSynchronous = isSynchronous;
   }
 
-  write(bytes: Uint8Array, offset: number): Promise<void> {
+  async write(bytes: Uint8Array, offset: number, mayBlock = false): Promise<void> {
+    const blocks = mayBlock && this.#fastWrites >= FAST_WRITES;
+    const startMs = this.#nowMs();
+    for (let from = 0; from < bytes.length; ) {
+      const written = blocks
+        ? fs.writeSync(this.#descriptor, bytes, from, bytes.length - from, offset + from)
+        : await this.#writeInPool(bytes, from, offset + from);
+      if (written === 0) throw new Error('the platform wrote nothing');
+      from += written;
+    }
+    this.#fastWrites = this.#nowMs() - startMs > FAST_WRITE_MS ? 0 : this.#fastWrites + 1;
+  }
+
+  #writeInPool(bytes: Uint8Array, from: number, offset: number): Promise<number> {
     return new Promise((resolve, reject) => {
-      const writeFrom = (from: number): void => {
-        fs.write(this.#descriptor, bytes, from, bytes.length - from, offset + from, (error, written) => {
-          if (error) reject(error);
-          else if (from + written === bytes.length) resolve();
-          else if (written === 0) reject(new Error('the platform wrote nothing'));
-          else writeFrom(from + written);
-        });
-      };
-      if (bytes.length === 0) resolve();
-      else writeFrom(0);
+      fs.write(this.#descriptor, bytes, from, bytes.length - from, offset, (error, written) =>
+        error ? reject(error) : resolve(written),
+      );
     });
   }
 

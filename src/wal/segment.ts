@@ -46,13 +46,13 @@ export class SegmentWriter {
   }
 
   /** Resolves when the bytes are durable. */
-  async append(bytes: Uint8Array, offset: number): Promise<void> {
+  async append(bytes: Uint8Array, offset: number, mayBlock = false): Promise<void> {
     const end = offset + bytes.length;
     // Concurrent writes reach the file in any order, so zeros in the same range could overwrite the records.
     while (end > this.#zeroEnd && this.#zeroWrite !== null) await this.#zeroWrite;
     if (this.#fillError !== null) throw this.#fillError;
     this.#zeroEnd = Math.max(this.#zeroEnd, end);
-    await this.#file.write(bytes, offset);
+    await this.#file.write(bytes, offset, mayBlock);
     await this.#file.sync();
     const low = Math.min(this.#limit, end + PREALLOCATED_MIN_BYTES);
     if (this.#fill === null && this.#zeroEnd < low) {

@@ -37,6 +37,8 @@ export class WriteBatch {
   readonly waiters: Waiter[] = [];
   /** No more records can be added: the batch is full or being written. */
   closed = false;
+  /** See `DiskFile.write`. */
+  mayBlock = false;
   #bytes: Uint8Array;
   #view: DataView;
   #length = 0;

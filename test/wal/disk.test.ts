@@ -99,6 +99,41 @@ t.test('disk (node): a path cannot leave the data directory', async (t) => {
   await t.rejects(async () => disk.remove('/etc/passwd'), /invariant/);
 });
 
+t.test(
+  'disk (node): a write blocks the thread only if it may, and only while the disk is fast',
+  async (t) => {
+    let [nowMs, writeMs, offset] = [0, 1, 0];
+    const disk = nodeDisk(t.testdir(), () => {
+      nowMs += writeMs;
+      return nowMs;
+    });
+    const file = await disk.open('a', 'through');
+    t.teardown(() => file.close());
+    const blocks = async (mayBlock = true): Promise<boolean> => {
+      const written = file.write(bytes('x'), offset++, mayBlock).then(() => true);
+      // The thread pool cannot answer before the next turn of the event loop.
+      const isDone = await Promise.race([
+        written,
+        new Promise((resolve) => process.nextTick(resolve, false)),
+      ]);
+      await written;
+      return isDone === true;
+    };
+    const writesUntilBlocking = async (): Promise<number> => {
+      let count = 0;
+      while (count < 100 && !(await blocks())) count++;
+      return count;
+    };
+    t.equal(await writesUntilBlocking(), 16, 'a new file');
+    t.equal(await blocks(false), false);
+    writeMs = 21;
+    t.same([await blocks(), await blocks()], [true, false], 'a stall blocks once');
+    writeMs = 1;
+    t.equal(await writesUntilBlocking(), 16);
+    t.equal(text(await disk.read('a')), 'x'.repeat(offset));
+  },
+);
+
 t.test('disk (memory): a crash keeps synced data and may lose unsynced data and file names', async (t) => {
   const disk = new MemoryDisk();
   const file = await disk.open('a');

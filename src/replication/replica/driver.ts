@@ -55,6 +55,8 @@ export interface DriverPorts {
   apply(message: Message): void;
   reads(states: readonly ReadState[]): void;
   roleChanged(state: SoftState): void;
+  /** Whether the thread may wait for the log's next write itself. */
+  mayBlock(): boolean;
   /** Payload bytes that were passed to the log. */
   appended(bytes: number): void;
   /** Replaces the state by the received copy, after all earlier entries are applied. Resolves when that is durable. */
@@ -328,7 +330,7 @@ export class Driver {
     }
     if (entries.length > 0) this.#ports.appended(entries.reduce((sum, entry) => sum + entry.data.length, 0));
     this.#appendsInFlight++;
-    this.#lastAppend = this.#options.log.append({ hardState, entries });
+    this.#lastAppend = this.#options.log.append({ hardState, entries, mayBlock: this.#ports.mayBlock() });
     this.#lastAppend.then(
       () => this.#durable(message),
       (error) => this.#ports.fatal(error),

@@ -25,7 +25,7 @@ import {
   votersOf,
 } from '../formats/members.ts';
 import { defaultFormats, type EngineFormats } from '../formats/versions.ts';
-import { FastestQuorum } from '../peers/fastest-quorum.ts';
+import { FastestQuorum, isBlockingFollower } from '../peers/fastest-quorum.ts';
 import type { Links } from '../peers/links.ts';
 import { PeerOutbox } from '../peers/peer-outbox.ts';
 import type { PeerIdentity, PeerTransport } from '../ports/peer-transport.ts';
@@ -83,7 +83,7 @@ export class Replica<Result, Event> {
   readonly #driver: Driver;
   readonly #applier: Applier<Result, Event>;
   readonly #outbox: PeerOutbox;
-  readonly #quorum = new FastestQuorum(() => this.directory.conf);
+  readonly #quorum: FastestQuorum;
   readonly #hints: ElectionHints;
   readonly #stamps: ClockStamps;
   readonly #compaction: Compaction;
@@ -99,6 +99,7 @@ export class Replica<Result, Event> {
     const mark = store.mark ?? { index: 0, term: 0, wallMs: 0, clusterMs: 0, engine: new Uint8Array(0) };
     this.#stamps = new ClockStamps(clock);
     this.#stamps.observe(mark);
+    this.#quorum = new FastestQuorum(identity.incarnation, () => this.directory.conf);
     this.#outbox = new PeerOutbox({
       transport,
       links,
@@ -132,9 +133,12 @@ export class Replica<Result, Event> {
   #driverPorts(): ConstructorParameters<typeof Driver>[0]['ports'] {
     return {
       send: (messages) => this.#send(messages),
-      apply: (message) => this.#applier.enqueue(message, this.#mayApplyLater()),
+      apply: (message) => this.#applier.enqueue(message, this.#isUnusedFollower()),
       reads: (states) => this.#ports.reads(states),
       roleChanged: (state) => this.#roleChanged(state),
+      mayBlock: () =>
+        this.#isUnusedFollower() &&
+        isBlockingFollower(this.directory.conf, this.leader, this.#options.identity.incarnation),
       appended: (bytes) => this.#compaction.appended(bytes),
       install: (snapshot) => this.#install(snapshot),
       installed: (snapshot) => this.#installed(snapshot),
@@ -271,14 +275,14 @@ export class Replica<Result, Event> {
 
   /** Does all pending work. Log writes start before frames are sent. */
   run(): void {
-    if (!this.#mayApplyLater()) this.#applier.run();
+    if (!this.#isUnusedFollower()) this.#applier.run();
     this.#driver.drain();
     this.#outbox.flush();
     this.#compaction.check();
   }
 
-  /** A follower for which nobody waits applies once a tick: that costs less, and does not hold up its next log write. */
-  #mayApplyLater(): boolean {
+  /** A follower for which no client waits applies once a tick: that costs less, and does not hold up its next log write. */
+  #isUnusedFollower(): boolean {
     const { leader } = this;
     return leader !== NONE && leader !== this.#options.identity.incarnation && !this.#options.isAwaited();
   }

@@ -30,7 +30,7 @@ function createOutbox(t: Test, hasReaders: (node: number) => boolean = () => tru
     learnersNext: [],
     autoLeave: false,
   };
-  const quorum = new FastestQuorum(() => conf);
+  const quorum = new FastestQuorum(11, () => conf);
   const outbox = new PeerOutbox({
     transport,
     links,
@@ -260,11 +260,13 @@ t.test(
     t.same(taken(), ['3 bulk MsgApp 2'], 'one append');
     quorum.acknowledged(13, 4);
     quorum.acknowledged(12, 4);
-    t.same(append(), [3]);
-    withReaders.add(2);
+    t.same(append(), [2, 3], 'the blocking follower can take its place back');
+    quorum.acknowledged(12, 5);
+    t.same(append(), [2]);
+    withReaders.add(3);
     t.same(append(), [2, 3], 'readers do not wait');
     withReaders.clear();
-    conf.voters = [11, 12];
+    conf.voters = [11, 13];
     t.same(append(), [2, 3], 'a faster learner replaces no voter');
     conf.voters = [11, 12, 13, 14];
     t.same(append(), [2, 3], 'four voters need two followers');
@@ -272,3 +274,30 @@ t.test(
     t.same(append(), [2, 3], 'joint consensus');
   },
 );
+
+t.test('blocking followers: the leader keeps a majority without them, and none has readers', async (t) => {
+  for (const [nodes, hasReaders, expected] of [
+    [2, false, 0],
+    [3, false, 1],
+    [4, false, 1],
+    [5, false, 2],
+    [3, true, 0],
+  ] as const) {
+    const cluster = await TestCluster.led(nodes, { hasReaders: () => hasReaders });
+    await cluster.propose(cluster.led.id, 'first');
+    await cluster.clock.advance(100);
+    const blocking = new Set<number>();
+    for (const { id, log } of cluster.nodes) {
+      const append = log.append.bind(log);
+      log.append = (write) => {
+        if (write.mayBlock === true) blocking.add(id);
+        return append(write);
+      };
+    }
+    await cluster.propose(cluster.led.id, 'second');
+    await cluster.clock.advance(100);
+    t.equal(blocking.size, expected, `${nodes} nodes ${hasReaders ? 'with' : 'without'} readers`);
+    t.notOk(blocking.has(cluster.led.id));
+    await cluster.stopAll();
+  }
+});

@@ -12,6 +12,7 @@ const ports: DriverPorts = {
   apply: () => undefined,
   reads: () => undefined,
   roleChanged: () => undefined,
+  mayBlock: () => false,
   appended: () => undefined,
   install: async () => undefined,
   installed: async () => undefined,
