@@ -11,7 +11,9 @@ import {
 import {
   type ConnectionOptions,
   connect as connectTls,
+  createSecureContext,
   createServer as createTlsServer,
+  type SecureContext,
   type TLSSocket,
   type TlsOptions,
 } from 'node:tls';
@@ -46,6 +48,8 @@ export class PeerSockets {
   readonly #server: Server;
   readonly #open = new Set<Socket>();
   readonly #handshakes = new Set<string>();
+  /** For dialing. Creating one takes milliseconds, and a lost leader is dialed during the election. */
+  #context: SecureContext | null = null;
 
   constructor(options: PeerSocketsOptions) {
     this.#options = options;
@@ -82,9 +86,10 @@ export class PeerSockets {
     later: (action: () => void) => () => void,
   ): Promise<PeerSocket> {
     const { tls } = this.#options;
-    return tls === null
-      ? this.#dialled(connectPlain({ host, port, noDelay: true }), 'connect', node, later, () => null)
-      : this.#dialTls(connectTls({ host, port, ...optionsOf(tls.current()), ...anyName }), node, later);
+    if (tls === null)
+      return this.#dialled(connectPlain({ host, port, noDelay: true }), 'connect', node, later, () => null);
+    this.#context ??= createSecureContext(optionsOf(tls.current()));
+    return this.#dialTls(connectTls({ host, port, secureContext: this.#context, ...anyName }), node, later);
   }
 
   #dialTls(socket: TLSSocket, node: number, later: (action: () => void) => () => void): Promise<PeerSocket> {
@@ -146,7 +151,10 @@ export class PeerSockets {
       this.#options.onRefusal(isBadCertificate ? 'bad-certificate' : isClosed ? 'closed' : 'not-a-peer');
       socket.destroy();
     });
-    tls.onChange(() => server.setSecureContext(options()));
+    tls.onChange(() => {
+      server.setSecureContext(options());
+      this.#context = null;
+    });
     return server;
   }
 

@@ -31,6 +31,8 @@ import { Timers } from './timers.ts';
 
 const redialFirstMs = 20;
 const redialLastMs = 500;
+/** Delay after the loss of a link: the peer may have been the leader, and the election goes first. */
+const lostLinkDelayMs = 50;
 /** Delay before the node with the higher number dials. */
 const higherDialDelayMs = 300;
 /** Two links that come up within this time were dialed from both sides at once. */
@@ -276,7 +278,7 @@ export class TcpTransport implements PeerTransport {
       this.#links.delete(node);
       this.#lastReceivedMs.delete(node);
       this.#onLink(link.peer, false);
-      this.#keepDialing(node, 0);
+      this.#timers.later(lostLinkDelayMs, () => this.#keepDialing(node, 0));
     },
   };
 
