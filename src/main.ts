@@ -16,7 +16,7 @@ import {
 import type { Disk } from './base/disk.ts';
 import { CodedError } from './base/errors.ts';
 import { EXIT_SOFTWARE, exitCodeFor } from './base/exit-codes.ts';
-import { collectStartupGarbage, steerHeapGrowth } from './base/heap-growth.ts';
+import { collectStartupGarbage, keepCompiledCode, steerHeapGrowth } from './base/heap-growth.ts';
 import { jsonLogger, type LogLevel } from './base/json-logger.ts';
 import type { Logger } from './base/logger.ts';
 import { adminCommand, programCommand } from './base/package-files.ts';
@@ -122,6 +122,7 @@ async function main(args: Arguments): Promise<number> {
   const node = await createNode({ config, self, peerListen, root, disk, security, key, logger });
   await start(node);
   steerHeapGrowth(clock);
+  keepCompiledCode();
   const reason = await Promise.race([stopRequested(), node.removed]);
   const removed = typeof reason !== 'string';
   logger.info({ reason: removed ? reason.code : reason }, 'stopping');

@@ -20,6 +20,11 @@ export function steerHeapGrowth(clock: Clock): void {
   clock.after(checkMs, () => steerHeapGrowth(clock), checkMs);
 }
 
+/** V8 would discard the code that has not run for a few collections, such as that of an election, and compile it again during the next. */
+export function keepCompiledCode(): void {
+  setFlagsFromString('--no-flush-bytecode');
+}
+
 /** Loading a large state leaves almost as much garbage, which a busy node would keep for minutes. Blocks the thread. */
 export function collectStartupGarbage(): void {
   if (getHeapStatistics().used_heap_size < headroomBytes) return;

@@ -12,7 +12,7 @@ export const programs = {
   conclave: 'src/cli/conclave.ts',
   'require-node': 'src/cli/program/require-node.ts',
   start: 'scripts/cluster.ts',
-  node: 'src/main.ts',
+  node: 'scripts/node.ts',
   client: 'src/cli/client.ts',
   admin: 'src/cli/admin.ts',
   drill: 'scripts/drill.ts',
