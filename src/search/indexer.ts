@@ -9,6 +9,7 @@ import type { ChatView, ConversationView } from '../chat/vocabulary/view.ts';
 import { presentForms } from '../delivery/present-form.ts';
 import type { StateStore } from '../store/state-store.ts';
 import type { IndexBatch, IndexProgress, SearchDocument, SearchIndex } from './ports.ts';
+import { RecentMessages } from './recent-messages.ts';
 import { fileScope, scopesOf, senderScope } from './scopes.ts';
 
 export interface IndexerOptions {
@@ -50,6 +51,8 @@ export class Indexer {
   readonly #urgent = new Set<ConversationId>();
   readonly #gone = new Set<ConversationId>();
   readonly #waiters = new Set<Waiter>();
+  /** Arrived since the last transaction began. */
+  #recent = new RecentMessages(batchMessages);
   #timer: Timer | null = null;
   #running: Promise<void> | null = null;
   #failures = 0;
@@ -98,7 +101,9 @@ export class Indexer {
     for (const event of events) {
       if (event.kind === 'message') {
         this.#arrived += 1;
-        if (this.#progressById !== null) this.#behind.add(event.message.conversation);
+        if (this.#progressById === null) continue;
+        this.#behind.add(event.message.conversation);
+        this.#recent.add(event.message);
       } else if (event.kind === 'amended') {
         if (this.#progressById !== null) this.#behind.add(event.amendment.conversation);
       } else if (event.kind === 'trimmed') {
@@ -218,7 +223,8 @@ export class Indexer {
   async #gather(progressById: ReadonlyMap<ConversationId, IndexProgress>): Promise<IndexBatch | null> {
     const gone = [...this.#gone];
     this.#gone.clear();
-    const batch = new Batch(gone);
+    const batch = new Batch(gone, this.#recent);
+    this.#recent = new RecentMessages(batchMessages);
     for (const from of [this.#urgent, this.#behind]) {
       for (const id of from) {
         if (batch.remaining === 0) break;
@@ -246,11 +252,9 @@ export class Indexer {
     const progress = this.#skipDeleted(id, from, last);
     const { first, sequence, revision } = progress;
     if (sequence < last.sequence) {
-      const messages = await this.#messages(
-        id,
-        sequence + 1,
-        Math.min(last.sequence, sequence + batch.remaining),
-      );
+      const to = Math.min(last.sequence, sequence + batch.remaining);
+      const messages =
+        batch.recent.read(id, sequence + 1, to) ?? (await this.#messages(id, sequence + 1, to));
       await this.#add(batch, messages);
       const end = messages.at(-1)?.sequence ?? sequence;
       // New messages are indexed in their current form, with all amendments.
@@ -305,13 +309,15 @@ export class Indexer {
 /** The content of one transaction. */
 class Batch {
   readonly progressById = new Map<ConversationId, IndexProgress>();
+  readonly recent: RecentMessages;
   readonly #gone: readonly ConversationId[];
   readonly #documents: SearchDocument[] = [];
   readonly #removed: number[] = [];
   #bytes = 0;
 
-  constructor(gone: readonly ConversationId[]) {
+  constructor(gone: readonly ConversationId[], recent: RecentMessages) {
     this.#gone = gone;
+    this.recent = recent;
   }
 
   /** How many messages still fit. */

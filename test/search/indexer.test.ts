@@ -97,6 +97,30 @@ t.test('indexer: writes a steady chat in one transaction a second', async (t) =>
   await index.stop();
 });
 
+t.test('indexer: reads the store only for messages beyond one transaction', async (t) => {
+  const index = new LocalIndex(temporaryPath(t));
+  const clock = new VirtualClock();
+  const indexer = makeIndexer(index, clock);
+  await advanceUntil(clock, () => indexer.missing === 0);
+  const reads = t.capture(engine.store, 'readStream', engine.store.readStream);
+  for (const [count, expectedReads] of [
+    [3, 0],
+    [300, 1],
+  ] as const) {
+    const before = index.batches.length;
+    const texts = Array.from({ length: count }, (_, at) => `burst ${at}`);
+    for (const text of texts) await ann.change({ op: 'send', to: 'bob', text });
+    await advanceUntil(clock, () => indexer.missing === 0);
+    t.same(
+      index.batches.slice(before).flatMap(({ documents }) => documents.map(({ text }) => text)),
+      texts,
+    );
+    t.equal(reads().length, expectedReads);
+  }
+  await indexer.stop();
+  await index.stop();
+});
+
 t.test('indexer: resumes where it stopped and indexes each message once', async (t) => {
   const path = temporaryPath(t);
   const clock = new VirtualClock();
