@@ -47,17 +47,19 @@ export const waitingEvents = 10_000;
 
 type MessageEvent = Extract<ChatEvent, { kind: 'message' }>;
 type Action = (subscriber: Subscriber) => void;
+/** A list is replaced, never changed, so its members may leave while it is iterated. Most have one member. */
+type Lists<Key, Value> = Map<Key, readonly Value[]>;
 
 export class Hub {
   readonly #view: DeliveryView;
   readonly #turn: (action: () => void) => void;
-  readonly #byAccount = new Map<AccountId, Set<Subscriber>>();
-  readonly #bySession = new Map<SessionId, Set<() => void>>();
-  readonly #byToken = new Map<TokenId, Set<() => void>>();
-  readonly #byCredential = new Map<AccountId, Set<CredentialWatch>>();
+  readonly #subscribers = new Set<Subscriber>();
+  readonly #byAccount: Lists<AccountId, Subscriber> = new Map();
+  readonly #bySession: Lists<SessionId, () => void> = new Map();
+  readonly #byToken: Lists<TokenId, () => void> = new Map();
+  readonly #byCredential: Lists<AccountId, CredentialWatch> = new Map();
   readonly #audience: Audience<Subscriber>;
   #index: number;
-  #subscribers = 0;
   /** Events that wait behind the one that is delivered in slices, in log order. */
   #waiting: ChatEvent[] = [];
   #slicing = false;
@@ -91,39 +93,39 @@ export class Hub {
   }
 
   get subscribers(): number {
-    return this.#subscribers;
+    return this.#subscribers.size;
   }
 
   subscribe(subscriber: Subscriber): () => void {
-    this.#subscribers += 1;
-    const leave = addTo(this.#byAccount, subscriber.account, subscriber);
+    this.#subscribers.add(subscriber);
+    addTo(this.#byAccount, subscriber.account, subscriber);
     return () => {
-      if (this.#isSubscribed(subscriber)) this.#subscribers -= 1;
-      leave();
+      this.#subscribers.delete(subscriber);
+      removeFrom(this.#byAccount, subscriber.account, subscriber);
     };
   }
 
   /** Calls `ended` when the session ends. */
   watchSession(session: SessionId, ended: () => void): () => void {
-    return addTo(this.#bySession, session, ended);
+    return register(this.#bySession, session, ended);
   }
 
   /** For connections that use an access token without a session. */
   watchToken(token: TokenId, ended: () => void): () => void {
-    return addTo(this.#byToken, token, ended);
+    return register(this.#byToken, token, ended);
   }
 
   /** For connections with neither: calls `ended` when the account's password changes. */
   watchCredential(account: AccountId, ended: () => void): () => void {
     const credential = this.#view.accountById(account)?.credential;
-    return addTo(this.#byCredential, account, { credential, ended });
+    return register(this.#byCredential, account, { credential, ended });
   }
 
   publish(applied: { readonly index: number; readonly events: readonly ChatEvent[] }): void {
     assert(applied.index >= this.#index, 'applied entries are reported in log order');
     this.#index = applied.index;
     for (const event of applied.events) {
-      if (event.kind === 'message' && this.#subscribers === 0) continue;
+      if (event.kind === 'message' && this.#subscribers.size === 0) continue;
       // End sessions at once, ahead of waiting events.
       if (event.kind === 'session-ended') this.#endSession(event.session);
       else if (event.kind === 'token-ended') this.#endToken(event.token);
@@ -137,14 +139,14 @@ export class Hub {
   reset(index: number): void {
     this.#index = Math.max(index, this.#index);
     for (const [session, watchers] of this.#bySession) {
-      if (this.#view.session(session) === undefined) for (const ended of [...watchers]) ended();
+      if (this.#view.session(session) === undefined) for (const ended of watchers) ended();
     }
     for (const token of this.#byToken.keys())
       if (this.#view.token(token) === undefined) this.#endToken(token);
     for (const account of this.#byCredential.keys()) this.#endOlder(account);
     for (const [account, subscribers] of this.#byAccount) {
       const isDeleted = this.#view.accountById(account) === undefined;
-      for (const subscriber of [...subscribers]) {
+      for (const subscriber of subscribers) {
         if (isDeleted) subscriber.accountDeleted();
         else subscriber.reset();
       }
@@ -204,7 +206,7 @@ export class Hub {
   /** Compares with the current credential: later entries may have been applied since the event. */
   #endOlder(account: AccountId): void {
     const current = this.#view.accountById(account)?.credential;
-    for (const { credential, ended } of [...(this.#byCredential.get(account) ?? [])]) {
+    for (const { credential, ended } of this.#byCredential.get(account) ?? []) {
       if (credential !== current) ended();
     }
   }
@@ -231,7 +233,7 @@ export class Hub {
   }
 
   #isLarge(event: ChatEvent): boolean {
-    return this.#subscribers > sliceReaders && this.#audience.of(event).length > sliceReaders;
+    return this.#subscribers.size > sliceReaders && this.#audience.of(event).length > sliceReaders;
   }
 
   #notifyAdvanced(advance: CursorAdvance): void {
@@ -252,15 +254,15 @@ export class Hub {
 
   #notifyAccount(account: AccountId, deliver: Action): void {
     const subscribers = this.#byAccount.get(account);
-    if (subscribers !== undefined) for (const subscriber of [...subscribers]) deliver(subscriber);
+    if (subscribers !== undefined) for (const subscriber of subscribers) deliver(subscriber);
   }
 
   #endSession(session: SessionId): void {
-    for (const ended of [...(this.#bySession.get(session) ?? [])]) ended();
+    for (const ended of this.#bySession.get(session) ?? []) ended();
   }
 
   #endToken(token: TokenId): void {
-    for (const ended of [...(this.#byToken.get(token) ?? [])]) ended();
+    for (const ended of this.#byToken.get(token) ?? []) ended();
   }
 
   #queue(event: ChatEvent): void {
@@ -325,7 +327,7 @@ export class Hub {
     for (let at = from; at < to; at++) {
       const reader = readers[at];
       // Subscribers may have left in the meantime.
-      if (reader !== undefined && this.#isSubscribed(reader)) deliver(reader);
+      if (reader !== undefined && this.#subscribers.has(reader)) deliver(reader);
     }
     if (to === readers.length) return;
     this.#slicing = true;
@@ -333,10 +335,6 @@ export class Hub {
       this.#deliverSlice(readers, deliver, to);
       if (to + sliceReaders >= readers.length) this.#drain();
     });
-  }
-
-  #isSubscribed(subscriber: Subscriber): boolean {
-    return this.#byAccount.get(subscriber.account)?.has(subscriber) === true;
   }
 }
 
@@ -353,11 +351,20 @@ function deliverTo(push: Push): Action {
   return (subscriber) => subscriber.message(push);
 }
 
-function addTo<Key, Value>(index: Map<Key, Set<Value>>, key: Key, value: Value): () => void {
-  const set = index.get(key) ?? new Set();
-  index.set(key, set.add(value));
-  return () => {
-    set.delete(value);
-    if (set.size === 0 && index.get(key) === set) index.delete(key);
-  };
+/** Returns the function that removes the value. */
+function register<Key, Value>(lists: Lists<Key, Value>, key: Key, value: Value): () => void {
+  addTo(lists, key, value);
+  return () => removeFrom(lists, key, value);
+}
+
+function addTo<Key, Value>(lists: Lists<Key, Value>, key: Key, value: Value): void {
+  lists.set(key, lists.get(key)?.concat([value]) ?? [value]);
+}
+
+function removeFrom<Key, Value>(lists: Lists<Key, Value>, key: Key, value: Value): void {
+  const list = lists.get(key) ?? [];
+  const at = list.indexOf(value);
+  if (at < 0) return;
+  if (list.length === 1) lists.delete(key);
+  else lists.set(key, list.toSpliced(at, 1));
 }

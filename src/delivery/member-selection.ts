@@ -3,9 +3,9 @@ import type { AccountId } from '../chat/vocabulary/types.ts';
 import type { GroupView } from '../chat/vocabulary/view.ts';
 
 export class MemberSelection<Subscriber> {
-  readonly #byAccount: ReadonlyMap<AccountId, ReadonlySet<Subscriber>>;
+  readonly #byAccount: ReadonlyMap<AccountId, Iterable<Subscriber>>;
 
-  constructor(byAccount: ReadonlyMap<AccountId, ReadonlySet<Subscriber>>) {
+  constructor(byAccount: ReadonlyMap<AccountId, Iterable<Subscriber>>) {
     this.#byAccount = byAccount;
   }
 

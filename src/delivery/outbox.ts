@@ -58,7 +58,10 @@ function indexOf(push: Push | AmendmentPush): number {
 export class Outbox implements Subscriber {
   readonly account: AccountId;
   readonly #ports: OutboxPorts;
-  readonly #options: OutboxOptions;
+  readonly #sink: Sink;
+  readonly #hints: Hints | undefined;
+  readonly #accountDeleted: () => void;
+  readonly #backlogMessages: number;
   readonly #unsubscribe: () => void;
   /** Everything up to this log index was delivered or does not concern this subscriber. */
   #position = 0;
@@ -79,7 +82,10 @@ export class Outbox implements Subscriber {
 
   constructor(ports: OutboxPorts, options: OutboxOptions) {
     this.#ports = ports;
-    this.#options = options;
+    this.#sink = options.sink;
+    this.#hints = options.hints;
+    this.#accountDeleted = options.accountDeleted;
+    this.#backlogMessages = options.backlogMessages ?? backlogMessages;
     this.account = options.account;
     if (options.start.kind === 'after') this.#position = options.start.index;
     this.#unsubscribe = ports.hub.subscribe(this);
@@ -96,7 +102,7 @@ export class Outbox implements Subscriber {
   }
 
   amended(push: AmendmentPush): void {
-    const { sink } = this.#options;
+    const sink = this.#sink;
     const isWanted = push.isSuperseded !== true || sink.wantsEveryReaction === true;
     if (sink.amended !== undefined && isWanted) this.#accept(push);
   }
@@ -110,37 +116,37 @@ export class Outbox implements Subscriber {
     }
     if (this.#overflowed) return;
     this.#backlog.push(push);
-    if (this.#waiting() > (this.#options.backlogMessages ?? backlogMessages)) this.#dropBacklog();
+    if (this.#waiting() > this.#backlogMessages) this.#dropBacklog();
     this.#watchStall();
   }
 
   advanced(advance: CursorAdvance): void {
-    if (this.#acceptsHints) this.#options.hints?.advanced?.(advance);
+    if (this.#acceptsHints) this.#hints?.advanced?.(advance);
   }
 
   receipt(receipt: DeliveryReceipt): void {
     // Skipping it would delay it until the next connection; `limits.receiptsPerAccount` bounds them.
-    if (!this.#closed) this.#options.hints?.receipt?.(receipt);
+    if (!this.#closed) this.#hints?.receipt?.(receipt);
   }
 
   group(event: GroupEvent): void {
-    if (this.#acceptsHints) this.#options.hints?.group?.(event);
-    else if (!this.#closed) this.#options.hints?.missed?.();
+    if (this.#acceptsHints) this.#hints?.group?.(event);
+    else if (!this.#closed) this.#hints?.missed?.();
   }
 
   changed(change: StateChange): void {
-    if (this.#acceptsHints) this.#options.hints?.changed?.(change);
-    else if (!this.#closed) this.#options.hints?.missed?.();
+    if (this.#acceptsHints) this.#hints?.changed?.(change);
+    else if (!this.#closed) this.#hints?.missed?.();
   }
 
   accountDeleted(): void {
-    if (!this.#closed) this.#options.accountDeleted();
+    if (!this.#closed) this.#accountDeleted();
   }
 
   reset(): void {
     if (this.#closed) return;
     this.#dropBacklog();
-    this.#options.hints?.missed?.();
+    this.#hints?.missed?.();
     this.#pump();
   }
 
@@ -163,7 +169,7 @@ export class Outbox implements Subscriber {
   }
 
   get #acceptsHints(): boolean {
-    return !this.#closed && this.#window < limits.outboxBytes && !this.#options.sink.lags;
+    return !this.#closed && this.#window < limits.outboxBytes && !this.#sink.lags;
   }
 
   #waiting(): number {
@@ -171,7 +177,7 @@ export class Outbox implements Subscriber {
   }
 
   #deliver(push: Push | AmendmentPush): void {
-    const { sink } = this.#options;
+    const sink = this.#sink;
     this.#position = indexOf(push);
     this.#isDelivering = true;
     const bytes = push.kind === 'message' ? sink.push(push) : (sink.amended?.(push) ?? 0);
@@ -236,7 +242,7 @@ export class Outbox implements Subscriber {
       const told = this.#ports.hub.index;
       // A login reads all messages in their current form, so it needs no earlier amendments.
       const behind = from.kind === 'after' ? from.index : told;
-      const amendedAfter = this.#options.sink.amended === undefined ? null : behind;
+      const amendedAfter = this.#sink.amended === undefined ? null : behind;
       for await (const push of readMissed(ports, this.account, from, amendedAfter)) {
         await this.#waitForWindow();
         if (this.#closed) return;
@@ -247,7 +253,7 @@ export class Outbox implements Subscriber {
       from = { kind: 'after', index: this.#position };
     } while (this.#overflowed);
     this.#behind = false;
-    this.#options.sink.caughtUp(this.#position);
+    this.#sink.caughtUp(this.#position);
   }
 
   async #waitForWindow(): Promise<void> {
@@ -268,14 +274,12 @@ export class Outbox implements Subscriber {
   #watchStall(): void {
     const stuck = this.#window >= limits.outboxBytes && (this.#behind || this.#waiting() > 0);
     if (!stuck || this.#stall !== null || this.#closed) return;
-    this.#stall = this.#ports.clock.after(this.#options.sink.stallMs ?? stallMs, () =>
-      this.#cut('SLOW_READER'),
-    );
+    this.#stall = this.#ports.clock.after(this.#sink.stallMs ?? stallMs, () => this.#cut('SLOW_READER'));
   }
 
   #cut(code: ErrorCode, cause?: unknown): void {
     if (this.#closed) return;
     this.close();
-    this.#options.sink.cut(code, cause);
+    this.#sink.cut(code, cause);
   }
 }

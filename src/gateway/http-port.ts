@@ -224,7 +224,7 @@ function admitConnection(options: HttpOptions, admissions: Admissions) {
       return;
     }
     admissions.set(request.raw, admission);
-    request.raw.socket.once('close', () => admission.closed());
+    request.raw.socket.on('close', admission.closed);
   };
 }
 

@@ -16,9 +16,9 @@ import {
   type ClosingCode,
   causeOf,
   closeCodeOf,
+  EventHints,
   encodeAmendment,
   encodeMessage,
-  hintsOf,
   textOf,
 } from '../native/native-frames.ts';
 import { type EventWriter, NativeWatch } from '../native/native-watch.ts';
@@ -63,7 +63,7 @@ export class EventStream implements Sink, EventWriter {
       ...whose,
       ...(token === null ? {} : { token }),
       sink: this,
-      hints: hintsOf(ports.delivery.view, (event) => this.#send(event)),
+      hints: new EventHints(ports.delivery.view, { write: (event) => this.#send(event) }),
       ended: () => this.close('SESSION_ENDED'),
     });
     this.#watch = new NativeWatch(this, ports.delivery.watchers);

@@ -23,7 +23,7 @@ export interface Admission {
   /** The connection no longer counts against the limit. Idempotent. */
   loggedIn(): void;
   /** Idempotent. */
-  closed(): void;
+  readonly closed: () => void;
 }
 
 interface Usage {

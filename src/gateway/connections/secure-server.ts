@@ -60,7 +60,8 @@ export function serverOptions(tls: MaterialSource<Material>): TlsOptions {
 
 /** Bounds and counts handshakes, and reloads renewed certificates. */
 export function guardHandshakes(server: TlsServer, tls: MaterialSource<Material>, counters: Counters): void {
-  const unfinished = new Set<string>();
+  /** By peer: ends the count, and frees what it holds. */
+  const unfinished = new Map<string, () => void>();
   const fail = (socket: Socket): void => {
     counters.handshakesFailed += 1;
     socket.destroy();
@@ -75,15 +76,19 @@ export function guardHandshakes(server: TlsServer, tls: MaterialSource<Material>
       socket.destroy();
       return;
     }
-    unfinished.add(peer);
-    socket.once('close', () => unfinished.delete(peer));
+    const finish = (): void => {
+      unfinished.delete(peer);
+      socket.off('close', finish);
+    };
+    unfinished.set(peer, finish);
+    socket.on('close', finish);
     awaitClientHello(socket, (hasArrived) => {
       if (hasArrived) for (const start of starters) start.call(server, socket);
       else fail(socket);
     });
   });
   // Runs before `setClientAddress` changes the key.
-  server.prependListener('secureConnection', (socket) => unfinished.delete(peerOf(socket)));
+  server.prependListener('secureConnection', (socket) => unfinished.get(peerOf(socket))?.());
   server.on('tlsClientError', (_error, socket) => fail(socket));
   tls.onChange(() => server.setSecureContext(serverOptions(tls)));
 }

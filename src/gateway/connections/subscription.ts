@@ -41,12 +41,12 @@ export class Subscription {
   #closed = false;
 
   constructor(delivery: Delivery, options: SubscriptionOptions) {
-    const { account, sink } = options;
+    const { account, sink, ended: onEnded } = options;
     this.account = account;
     const ended = (): void => {
       if (this.#closed) return;
       this.close();
-      options.ended();
+      onEnded();
     };
     this.outbox = new Outbox(delivery, {
       account,

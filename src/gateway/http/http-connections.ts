@@ -24,7 +24,8 @@ export interface HttpGuards {
 export class HttpConnections {
   readonly #bounds: HttpConnectionBounds;
   readonly #guards: HttpGuards;
-  readonly #sockets = new Set<Socket>();
+  /** With their listeners for `close`. */
+  readonly #sockets = new Map<Socket, () => void>();
   /** By the connection, or by the answer to a request that came through a proxy. */
   readonly #addresses = new Map<object, string>();
   readonly #counts = new Map<string, number>();
@@ -53,6 +54,8 @@ export class HttpConnections {
    * To be called when a connection becomes a WebSocket. Not an `upgrade` listener: Node.js leaves the socket open when no listener answers.
    */
   leave(socket: Socket): void {
+    const onClose = this.#sockets.get(socket);
+    if (onClose !== undefined) socket.off('close', onClose);
     this.#sockets.delete(socket);
     this.#uncount(socket);
   }
@@ -63,7 +66,7 @@ export class HttpConnections {
    */
   end(): void {
     this.#isOver = true;
-    for (const socket of [...this.#sockets]) socket.destroy();
+    for (const socket of [...this.#sockets.keys()]) socket.destroy();
   }
 
   #open(socket: Socket): void {
@@ -77,8 +80,9 @@ export class HttpConnections {
       socket.destroy();
       return;
     }
-    this.#sockets.add(socket);
-    socket.once('close', () => this.leave(socket));
+    const onClose = (): void => this.leave(socket);
+    this.#sockets.set(socket, onClose);
+    socket.on('close', onClose);
   }
 
   #count(holder: object, address: string): boolean {

@@ -21,7 +21,8 @@ export class FrameWriter {
   readonly #ports: FrameWriterPorts;
   /** Called with the bytes of pushes that were sent. */
   readonly #taken: (bytes: number) => void;
-  #parts: Part[] = [];
+  /** Null while empty: an array that waits for the next message would outlive the young generation. */
+  #parts: Part[] | null = null;
   #pushBytes = 0;
   #scheduled = false;
   #isUrgent = false;
@@ -37,7 +38,7 @@ export class FrameWriter {
 
   /** `pushBytes` are reported to `taken` once sent. */
   write(part: Part, pushBytes = 0): void {
-    this.#parts.push(part);
+    this.#add(part);
     this.#pushBytes += pushBytes;
     if (this.#scheduled) return;
     this.#scheduled = true;
@@ -46,11 +47,16 @@ export class FrameWriter {
 
   /** Writes a reply. The connection is flushed before those that have only events. */
   answer(part: Part): void {
-    this.#parts.push(part);
+    this.#add(part);
     if (this.#isUrgent) return;
     this.#isUrgent = true;
     this.#scheduled = true;
     this.#ports.flushes.add(this, true);
+  }
+
+  #add(part: Part): void {
+    if (this.#parts === null) this.#parts = [part];
+    else this.#parts.push(part);
   }
 
   flush(): void {
@@ -58,8 +64,8 @@ export class FrameWriter {
     this.#isUrgent = false;
     const parts = this.#parts;
     const pushBytes = this.#pushBytes;
-    if (parts.length === 0) return;
-    this.#parts = [];
+    if (parts === null) return;
+    this.#parts = null;
     this.#pushBytes = 0;
     if (this.#socket.readyState !== this.#socket.OPEN) return;
     this.#send(this.#ports.packer.pack(parts), (error) => this.#sent(pushBytes, error ?? null));

@@ -1,5 +1,7 @@
 /** Builds the native protocol's replies, events and close reasons. */
 import { errorTable } from '../../base/errors.ts';
+import type { StateChange } from '../../chat/vocabulary/change-types.ts';
+import type { GroupEvent } from '../../chat/vocabulary/group-types.ts';
 import type { CursorAdvance } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Hints } from '../../delivery/outbox.ts';
@@ -52,17 +54,26 @@ function advancedEvents(
 }
 
 /** Converts what delivery reports beside messages to events. */
-export function hintsOf(
-  view: Pick<ChatView, 'accountById' | 'profiles'>,
-  tell: (event: NativeEvent) => void,
-): Hints {
-  return {
-    advanced: (advance) => {
-      for (const event of advancedEvents(view, advance)) tell(event);
-    },
-    group: (event) => tell({ ev: 'group', ...noticeOf(event) }),
-    changed: (change) => tell({ ev: 'changed', ...changeNoticeOf(view, change) }),
-  };
+export class EventHints implements Hints {
+  readonly #view: Pick<ChatView, 'accountById' | 'profiles'>;
+  readonly #output: { write(event: NativeEvent): void };
+
+  constructor(view: Pick<ChatView, 'accountById' | 'profiles'>, output: { write(event: NativeEvent): void }) {
+    this.#view = view;
+    this.#output = output;
+  }
+
+  advanced(advance: CursorAdvance): void {
+    for (const event of advancedEvents(this.#view, advance)) this.#output.write(event);
+  }
+
+  group(event: GroupEvent): void {
+    this.#output.write({ ev: 'group', ...noticeOf(event) });
+  }
+
+  changed(change: StateChange): void {
+    this.#output.write({ ev: 'changed', ...changeNoticeOf(this.#view, change) });
+  }
 }
 
 export function encodeMessage({ message, fromName, toName, state }: Push): string {

@@ -21,7 +21,7 @@ import { hashSecret, isSameSecret } from '../secrets/identifiers.ts';
 import { FrameWriter, writePages } from './frame-writer.ts';
 import { InFlightLimit } from './in-flight-limit.ts';
 import type { NativeDependencies } from './native-dependencies.ts';
-import { type ClosingCode, causeOf, closeCodeOf, hintsOf, staleMarkOf, textOf } from './native-frames.ts';
+import { type ClosingCode, causeOf, closeCodeOf, EventHints, staleMarkOf, textOf } from './native-frames.ts';
 import { NativeOutput } from './native-output.ts';
 import type { NativeSocket } from './native-socket.ts';
 import { NativeWatch } from './native-watch.ts';
@@ -35,12 +35,13 @@ export class NativeSession {
   readonly #admission: Admission;
   readonly #writer: FrameWriter;
   readonly #output: NativeOutput;
-  readonly #watch: NativeWatch;
+  #watch: NativeWatch | null = null;
   #state: 'awaiting-hello' | 'authenticating' | 'open' | 'draining' | 'closing' = 'awaiting-hello';
   #context: ConnectionContext;
   #secretHash = '';
   #subscription: Subscription | null = null;
-  #unsubscribe: () => void = () => undefined;
+  /** Watches the end of a session that has no subscription. */
+  #unwatchSession: (() => void) | null = null;
   /** Requests and replies that wait for the welcome. */
   #early: (() => void)[] = [];
   /** The account whose connection is counted: a guest's is deleted after its last connection. */
@@ -61,7 +62,6 @@ export class NativeSession {
     this.#context = new ConnectionContext(null, address);
     this.#writer = new FrameWriter(socket, dependencies, (bytes) => this.#subscription?.outbox.taken(bytes));
     this.#output = new NativeOutput(this.#writer, dependencies, this);
-    this.#watch = new NativeWatch(this.#writer, dependencies.delivery.watchers);
     this.#timer = dependencies.clock.after(dependencies.helloMs, () => this.close('IDLE'));
     dependencies.counters.nativeConnections += 1;
     socket.on('message', (data, isBinary) => this.#receive(data, isBinary));
@@ -79,7 +79,6 @@ export class NativeSession {
     if (this.#state !== 'draining') this.#output.write({ ev: 'closing', code, text });
     this.#state = 'closing';
     this.#unsubscribe();
-    this.#watch.set(null);
     this.#writer.flush();
     // The client's part of the closing handshake has to be read.
     this.#socket.resume();
@@ -255,8 +254,10 @@ export class NativeSession {
 
   #changed(value: Success): void {
     const { op } = value;
-    if (value.op === 'watch')
-      this.#withReader((account) => this.#watch.set(value.on ? account : null, value.contacts));
+    if (value.op === 'watch' && this.#subscription !== null) {
+      this.#watch ??= new NativeWatch(this.#writer, this.#dependencies.delivery.watchers);
+      this.#watch.set(value.on ? this.#subscription.account : null, value.contacts);
+    }
     if (op === 'login') {
       this.#admission.loggedIn();
       this.#hold();
@@ -309,14 +310,14 @@ export class NativeSession {
     const ended = (): void => void this.#ended();
     if (scopeFault(identity, 'events') !== null) {
       // The token does not allow events, but the session may still end.
-      this.#unsubscribe();
-      if (session !== null) this.#unsubscribe = delivery.hub.watchSession(session, ended);
+      this.#unwatchSession?.();
+      if (session !== null) this.#unwatchSession = delivery.hub.watchSession(session, ended);
       return;
     }
     const { account } = identity;
     if (after !== null) this.#output.progress.resumed(account, after);
-    const hints = hintsOf(view, (event) => this.#output.write(event));
-    const subscription = new Subscription(delivery, {
+    const hints = new EventHints(view, this.#output);
+    this.#subscription = new Subscription(delivery, {
       account,
       session,
       after,
@@ -324,8 +325,12 @@ export class NativeSession {
       hints,
       ended,
     });
-    this.#subscription = subscription;
-    this.#unsubscribe = () => subscription.close();
+  }
+
+  #unsubscribe(): void {
+    this.#subscription?.close();
+    this.#unwatchSession?.();
+    this.#watch?.set(null);
   }
 
   /** The session ended. If this connection's own request ended it, its reply is sent first. */
@@ -349,7 +354,6 @@ export class NativeSession {
     this.#timer?.cancel();
     this.#early = [];
     this.#unsubscribe();
-    this.#watch.set(null);
     if (this.#held !== null) this.#dependencies.service.accounts.release(this.#held);
     this.#held = null;
     this.#admission.closed();

@@ -55,7 +55,8 @@ export class WireSocket implements NativeSocket {
     return this.#socket.on(event, listener);
   }
 
+  /** A socket closes once. The wrappers of `once` would stay in memory for as long as the connection. */
   once(event: 'close', listener: () => void): unknown {
-    return this.#socket.once(event, listener);
+    return this.#socket.on(event, listener);
   }
 }
