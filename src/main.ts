@@ -16,13 +16,13 @@ import {
 import type { Disk } from './base/disk.ts';
 import { CodedError } from './base/errors.ts';
 import { EXIT_SOFTWARE, exitCodeFor } from './base/exit-codes.ts';
-import { collectStartupGarbage, keepCompiledCode, steerHeapGrowth } from './base/heap-growth.ts';
 import { jsonLogger, type LogLevel } from './base/json-logger.ts';
 import type { Logger } from './base/logger.ts';
 import { adminCommand, programCommand } from './base/package-files.ts';
 import { seededRandom } from './base/prng.ts';
 import { systemClock } from './base/system-clock.ts';
 import { isPlainText } from './base/transport-config.ts';
+import { collectStartupGarbage, steerHeapGrowth, tuneCompiler } from './base/v8-settings.ts';
 import { ChatMachine } from './chat/machine.ts';
 import type { ChatEvent, Result } from './chat/vocabulary/types.ts';
 import { readConfig } from './cli/cluster/nodes.ts';
@@ -122,7 +122,7 @@ async function main(args: Arguments): Promise<number> {
   const node = await createNode({ config, self, peerListen, root, disk, security, key, logger });
   await start(node);
   steerHeapGrowth(clock);
-  keepCompiledCode();
+  tuneCompiler();
   const reason = await Promise.race([stopRequested(), node.removed]);
   const removed = typeof reason !== 'string';
   logger.info({ reason: removed ? reason.code : reason }, 'stopping');

@@ -20,9 +20,13 @@ export function steerHeapGrowth(clock: Clock): void {
   clock.after(checkMs, () => steerHeapGrowth(clock), checkMs);
 }
 
-/** V8 would discard the code that has not run for a few collections, such as that of an election, and compile it again during the next. */
-export function keepCompiledCode(): void {
+/** To be called after the start, whose code is not worth optimizing. */
+export function tuneCompiler(): void {
+  // V8 would discard code that has not run for a few collections, such as that of an election.
   setFlagsFromString('--no-flush-bytecode');
+  // A quarter of the default: code that runs once for each log write would stay unoptimized for thousands of writes. Only for the V8 of
+  // Node.js 20, since a version without this flag would print an error.
+  if (process.versions.v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=16000');
 }
 
 /** Loading a large state leaves almost as much garbage, which a busy node would keep for minutes. Blocks the thread. */
