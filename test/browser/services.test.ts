@@ -14,6 +14,16 @@ import { Person, password } from './support/person.ts';
 
 const notifications = `navigator.serviceWorker.ready.then((worker) => worker.getNotifications())
   .then((all) => all.map(({ title, body }) => title + ': ' + body))`;
+/** Chromium drops a notification if `getNotifications` runs while it is being shown, so tests poll this list instead. */
+const recordShown = `{
+  globalThis.shownTexts = [];
+  const { showNotification } = ServiceWorkerRegistration.prototype;
+  ServiceWorkerRegistration.prototype.showNotification = async function (title, options) {
+    await showNotification.call(this, title, options);
+    shownTexts.push(title + ': ' + options.body);
+  };
+  undefined;
+}`;
 
 await inBrowser(
   { label: 'services', nodes: 1, config: { previews: { enabled: true, allowPrivate: true } } },
@@ -165,6 +175,7 @@ await inBrowser(
         await page.evaluate(
           `void (PushManager.prototype.subscribe = async () => ({ toJSON: () => (${JSON.stringify({ endpoint: `${origin}/push`, keys })}) }))`,
         );
+        await page.evaluate(recordShown);
         await ann.press('Notify me');
         await ann.press(/, Account$/);
         await ann.press('Do not disturb for an hour');
@@ -175,16 +186,18 @@ await inBrowser(
         await ann.press('Resume notifications');
         await ann.list.getByText('Connected').waitFor();
         const shown = () => page.evaluate<string[]>(notifications);
-        const isShown = (text: string) =>
-          until(`"${text}" is shown`, screenMs, async () => (await shown()).includes(text));
+        const isShown = (text: string, by: { evaluate(script: string): Promise<string[]> }) =>
+          until(`"${text}" is shown`, screenMs, async () => (await by.evaluate('shownTexts')).includes(text));
         await bob.send('ann', '**now**');
-        await isShown('bob: now');
+        await isShown('bob: now', page);
         t.same(await shown(), ['bob: now']);
 
         await page.goto(env.url(1, '/cluster/ui'));
         await bob.send('ann', '*later*');
         const findPayload = () => pushed.find(({ text }) => text === '*later*');
         await until('the leader pushes', screenMs, () => findPayload() !== undefined);
+        const worker = await until('the service worker runs', screenMs, () => context.serviceWorkers()[0]);
+        await worker.evaluate(recordShown);
         const session = await context.newCDPSession(page);
         await session.send('ServiceWorker.enable');
         await session.send('ServiceWorker.deliverPushMessage', {
@@ -192,7 +205,8 @@ await inBrowser(
           registrationId: '0',
           data: JSON.stringify(findPayload()),
         });
-        await isShown('bob: later');
+        await isShown('bob: later', worker);
+        t.same(await shown(), ['bob: later']);
         t.same(ann.errors, []);
       },
     );
