@@ -103,9 +103,9 @@ class NodeFile implements DiskFile {
   #fastWrites = 0;
 
   constructor(descriptor: number, isSynchronous: boolean, nowMs: () => number) {
-    this.#nowMs = nowMs;
     this.#descriptor = descriptor;
     this.#isSynchronous = isSynchronous;
+    this.#nowMs = nowMs;
   }
 
   async write(bytes: Uint8Array, offset: number, mayBlock = false): Promise<void> {
