@@ -122,7 +122,7 @@ async function main(args: Arguments): Promise<number> {
   const node = await createNode({ config, self, peerListen, root, disk, security, key, logger });
   await start(node);
   steerHeapGrowth(clock);
-  tuneCompiler();
+  tuneCompiler(clock);
   const reason = await Promise.race([stopRequested(), node.removed]);
   const removed = typeof reason !== 'string';
   logger.info({ reason: removed ? reason.code : reason }, 'stopping');
