@@ -149,13 +149,14 @@ t.test(
       { text: 'Grüße' },
       cat,
     );
-    await until('a push', patienceMs, () => service.requests.length > 0);
+    await until('both pushes', patienceMs, () => service.requests.length >= 2);
     await call(follower, 'POST', '/conversations/cat/messages', { text: '/ship' }, cat);
     await until('a command', patienceMs, () => bot.requests.length > 0);
 
-    await cluster.end(leader.id);
+    // Before the kill, since the next leader may call before this process learns of the exit.
     service.requests.length = 0;
     isSilent = false;
+    await cluster.end(leader.id);
     const place = { conversation: sent?.conversation, sequence: 1 };
     for (const content of [true, false]) {
       const { headers, body } = await until('a push', patienceMs, () =>
