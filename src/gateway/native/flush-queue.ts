@@ -25,6 +25,11 @@ export class FlushQueue {
     this.#schedule();
   }
 
+  /** Resolves in the place of a flush, for other work that thousands of connections begin at once. */
+  wait(isUrgent: boolean): Promise<void> {
+    return new Promise((flush) => this.add({ flush }, isUrgent));
+  }
+
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;

@@ -8,6 +8,10 @@ export class InFlightLimit {
     this.#limit = limit;
   }
 
+  get isIdle(): boolean {
+    return this.#count === 0;
+  }
+
   /** False at the limit. Call `end` once for each true. */
   begin(): boolean {
     if (this.#count >= this.#limit) return false;

@@ -20,6 +20,7 @@ import { identityOf, scopeFault } from '../requests/scopes.ts';
 import { hashSecret, isSameSecret } from '../secrets/identifiers.ts';
 import { FrameWriter, writePages } from './frame-writer.ts';
 import { InFlightLimit } from './in-flight-limit.ts';
+import { crowdConnections } from './load-notice.ts';
 import type { NativeDependencies } from './native-dependencies.ts';
 import { type ClosingCode, causeOf, closeCodeOf, EventHints, staleMarkOf, textOf } from './native-frames.ts';
 import { NativeOutput } from './native-output.ts';
@@ -158,7 +159,14 @@ export class NativeSession {
       this.close(error instanceof CodedError ? error.code : 'INTERNAL');
       return;
     }
+    const { counters, flushes } = this.#dependencies;
+    // One barrier releases all who came during an election. Welcomed in one turn, a crowd would stop the heartbeats.
+    if (counters.nativeConnections >= crowdConnections) await flushes.wait(this.#hasRequests);
     if (!this.#closed) this.#welcome(hello);
+  }
+
+  get #hasRequests(): boolean {
+    return this.#early.length > 0 || !this.#inFlight.isIdle;
   }
 
   get #closed(): boolean {

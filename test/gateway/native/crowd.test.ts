@@ -1,0 +1,39 @@
+import t from 'tap';
+import { flushesPerTurn } from '../../../src/gateway/native/flush-queue.ts';
+import { crowdConnections } from '../../../src/gateway/native/load-notice.ts';
+import { startNodes, until } from '../../harness/gateway.ts';
+import { NativeClient, newSession } from '../../harness/native-client.ts';
+
+t.test(
+  'native: a crowd that waited for one barrier is welcomed over several turns, writers first',
+  async (t) => {
+    const { nodes, stop } = await startNodes(1);
+    t.teardown(stop);
+    const [node] = nodes;
+    if (node === undefined) throw new Error('expected a node');
+    const credentials = newSession();
+    const crowd = [await NativeClient.join(node.httpPort, 'ann', credentials)];
+    t.teardown(() => {
+      for (const client of crowd) client.close();
+    });
+    const waiting: (() => void)[] = [];
+    node.engine.barrier = () => new Promise((resolve) => waiting.push(resolve));
+    const hello = { op: 'hello', v: 1, ...credentials };
+    for (let count = 0; count < crowdConnections; count++) {
+      const client = await NativeClient.open(node.httpPort);
+      client.send(hello);
+      crowd.push(client);
+    }
+    await until(() => waiting.length === crowdConnections);
+    const writer = await NativeClient.open(node.httpPort);
+    crowd.push(writer);
+    writer.send([hello, { op: 'send', to: 'ann', text: 'hi', n: 3, low: 3 }]);
+    await until(() => waiting.length > crowdConnections);
+
+    const welcomed = () => crowd.filter(({ received }) => received.some(({ ev }) => ev === 'welcome')).length;
+    for (const resolve of waiting) resolve();
+    t.match(await writer.next(({ n }) => n === 3), { ok: true });
+    t.ok(welcomed() < crowdConnections - flushesPerTurn, 'the last to come is answered before many others');
+    await Promise.all(crowd.map((client) => client.next(({ ev }) => ev === 'welcome')));
+  },
+);
