@@ -22,7 +22,7 @@ import { adminCommand, programCommand } from './base/package-files.ts';
 import { seededRandom } from './base/prng.ts';
 import { systemClock } from './base/system-clock.ts';
 import { isPlainText } from './base/transport-config.ts';
-import { collectStartupGarbage, steerHeapGrowth, tuneCompiler } from './base/v8-settings.ts';
+import { collectStartupGarbage, keepCompiledCode, steerHeapGrowth } from './base/v8-settings.ts';
 import { ChatMachine } from './chat/machine.ts';
 import type { ChatEvent, Result } from './chat/vocabulary/types.ts';
 import { readConfig } from './cli/cluster/nodes.ts';
@@ -122,7 +122,7 @@ async function main(args: Arguments): Promise<number> {
   const node = await createNode({ config, self, peerListen, root, disk, security, key, logger });
   await start(node);
   steerHeapGrowth(clock);
-  tuneCompiler(clock);
+  keepCompiledCode();
   const reason = await Promise.race([stopRequested(), node.removed]);
   const removed = typeof reason !== 'string';
   logger.info({ reason: removed ? reason.code : reason }, 'stopping');

@@ -6,8 +6,6 @@ import { MIB } from './limits.ts';
 const headroomBytes = 96 * MIB;
 const growthPercent = { min: 30, max: 300 } as const;
 const checkMs = 10_000;
-/** In a rolling restart, a node may have to lead right after its start, and compiler threads would compete with that election. */
-const optimizeDelayMs = 3_000;
 
 /**
  * Lets the heap grow by about `headroomBytes` between full garbage collections. V8's own headroom is a multiple of the heap, and buffers
@@ -22,14 +20,9 @@ export function steerHeapGrowth(clock: Clock): void {
   clock.after(checkMs, () => steerHeapGrowth(clock), checkMs);
 }
 
-/** To be called after the start. */
-export function tuneCompiler(clock: Clock): void {
-  // V8 would discard code that has not run for a few collections, such as that of an election.
+/** V8 would discard code that has not run for a few collections, such as that of an election. */
+export function keepCompiledCode(): void {
   setFlagsFromString('--no-flush-bytecode');
-  // Only the V8 of Node.js 20: a version without the next flag would print an error.
-  if (!process.versions.v8.startsWith('11.3.')) return;
-  // A quarter of the default, with which code that runs once for each log write stays unoptimized for thousands of writes.
-  clock.after(optimizeDelayMs, () => setFlagsFromString('--interrupt-budget=16000'));
 }
 
 /** Loading a large state leaves almost as much garbage, which a busy node would keep for minutes. Blocks the thread. */
