@@ -65,6 +65,7 @@ async function connectAll({ node, publicKey, people }: CrowdOrder & { kind: 'con
 
 /** A text begins with the time at which it was due, so that delays of this process count as latency. */
 function write(bytes: number, rampMs: number): void {
+  globalThis.gc?.();
   const schedule = [...writers].map(([group, client]) => ({
     group,
     client,

@@ -19,6 +19,8 @@ import { formatFacts } from './table.ts';
 const peoplePerProcess = 100 * groupMembers;
 /** The first process has few clients. The others pause for their garbage collection, which people on devices of their own do not share. */
 const samplePeople = 10 * groupMembers;
+/** Thousands of clients would share the pauses of a full collection. So there is one before they write, and the next one minutes later. */
+const collectorFlags = ['--expose-gc', '--no-memory-reducer', '--heap-growing-percent=300'];
 const settleMs = 4_000;
 const connectMs = 240_000;
 const recoveryMs = 60_000;
@@ -122,7 +124,7 @@ class Crowd {
     const publicKey = await readFile(join(cluster.root, 'keys', keyFiles.publicKey), 'utf8');
     const { path, flags } = findProgram('bench-crowd');
     for (let from = 0, to = samplePeople; from < people.length; from = to, to += peoplePerProcess) {
-      const child = fork(path, { execArgv: [...flags] });
+      const child = fork(path, { execArgv: [...flags, ...collectorFlags] });
       this.#children.push(child);
       const share = people.slice(from, to);
       await askChild(child, { kind: 'connect', node: { host, port }, publicKey, people: share });
