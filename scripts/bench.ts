@@ -29,7 +29,12 @@ const program: Program = {
   summary: 'Measures durable messages a second, sent by one process through three nodes of its own.',
   flags: [
     { name: 'in-flight', value: 'N', help: 'unanswered messages (default: 1, 16, 64, 256 and 1024 in turn)' },
-    { name: 'seconds', value: 'S', help: 'measured time of each (default 5, after a warm-up of 1)' },
+    { name: 'seconds', value: 'S', help: 'measured time of each (default 5, after 1 that is not)' },
+    {
+      name: 'warm-up',
+      value: 'S',
+      help: 'load before the first measurement, for the compilers (default 20)',
+    },
     {
       name: 'fan-out',
       value: 'R',
@@ -70,6 +75,7 @@ const { numbers, json, mode, picture } = readCommandLine(program, (args) => ({
     growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
     rounds: args.integer('rounds', 1, 99) ?? 3,
     seconds: args.integer('seconds', 1, 3_600) ?? 5,
+    'warm-up': args.integer('warm-up', 0, 3_600) ?? 20,
     connections: args.integer('connections', 1, 64) ?? 4,
     bytes: args.integer('bytes', 1, 8_000) ?? 200,
   },
@@ -109,7 +115,7 @@ function onCluster<Result>(
 
 function planOf(all: readonly number[]): BenchPlan {
   const inFlight = numbers['in-flight'] === 0 ? all : [numbers['in-flight']];
-  return { inFlight, warmUpMs, measureMs: 1_000 * numbers.seconds };
+  return { inFlight, settleMs: 1_000 * numbers['warm-up'], warmUpMs, measureMs: 1_000 * numbers.seconds };
 }
 
 async function describeMachine(cluster: RealCluster) {

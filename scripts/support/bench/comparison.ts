@@ -21,7 +21,7 @@ export async function compare(
     rows: [] as BenchRow[],
   }));
   try {
-    for (const { load } of systems) await load.open();
+    for (const { load } of systems) await load.open(plan);
     for (let round = 1; round <= rounds; round++) {
       console.error(`round ${round} of ${rounds}`);
       for (const inFlight of plan.inFlight) {

@@ -5,6 +5,9 @@ import type { Answer, BenchTarget, Measured, Order } from './target.ts';
 
 export interface BenchPlan {
   readonly inFlight: readonly number[];
+  /** Load before the first row. */
+  readonly settleMs: number;
+  /** Load before each row. */
   readonly warmUpMs: number;
   readonly measureMs: number;
 }
@@ -24,8 +27,12 @@ export interface BenchRow {
 
 const loadProgram = findProgram('bench-load');
 const patienceMs = 60_000;
-const settleMs = 3_000;
-const settleInFlight = 64;
+/** V8 optimizes a function after some thousand calls. Code that runs once for each log write gets those only with few messages in flight. */
+const settlePhases = [
+  { inFlight: 64, share: 0.2 },
+  { inFlight: 1, share: 0.6 },
+  { inFlight: 256, share: 0.2 },
+] as const;
 
 /** Measures a running target from a child process, one row after another. */
 export async function runBench(
@@ -35,7 +42,7 @@ export async function runBench(
 ): Promise<BenchRow[]> {
   const load = new LoadGenerator(target);
   try {
-    await load.open();
+    await load.open(plan);
     const rows: BenchRow[] = [];
     for (const inFlight of plan.inFlight) {
       const row = await load.measure(inFlight, plan);
@@ -57,14 +64,18 @@ export class LoadGenerator {
     this.#target = target;
   }
 
-  async open(): Promise<void> {
+  async open({ settleMs }: BenchPlan): Promise<void> {
     const { driver, settings } = this.#target;
     await this.#child.ask({ kind: 'open', driver, settings }, 'opened');
-    // A warm-up for the compilers on both sides, which would otherwise slow down the first row.
-    await this.measure(settleInFlight, { warmUpMs: 0, measureMs: settleMs });
+    if (settleMs === 0) return;
+    for (const { inFlight, share } of settlePhases)
+      await this.measure(inFlight, { warmUpMs: 0, measureMs: share * settleMs });
   }
 
-  async measure(inFlight: number, { warmUpMs, measureMs }: Omit<BenchPlan, 'inFlight'>): Promise<BenchRow> {
+  async measure(
+    inFlight: number,
+    { warmUpMs, measureMs }: Pick<BenchPlan, 'warmUpMs' | 'measureMs'>,
+  ): Promise<BenchRow> {
     await this.#child.ask({ kind: 'measure', inFlight, warmUpMs, measureMs }, 'begun');
     const before = await serverCpu(this.#target);
     const measured = await this.#child.next('measured', measureMs);
