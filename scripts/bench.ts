@@ -29,11 +29,11 @@ const program: Program = {
   summary: 'Measures durable messages a second, sent by one process through three nodes of its own.',
   flags: [
     { name: 'in-flight', value: 'N', help: 'unanswered messages (default: 1, 16, 64, 256 and 1024 in turn)' },
-    { name: 'seconds', value: 'S', help: 'measured time of each (default 5, after 1 that is not)' },
+    { name: 'seconds', value: 'S', help: 'measured time of each (default 5, after 1 unmeasured second)' },
     {
       name: 'warm-up',
       value: 'S',
-      help: 'load before the first measurement, for the compilers (default 20)',
+      help: 'unmeasured load at the start, while V8 optimizes (default 20)',
     },
     {
       name: 'fan-out',
@@ -115,7 +115,12 @@ function onCluster<Result>(
 
 function planOf(all: readonly number[]): BenchPlan {
   const inFlight = numbers['in-flight'] === 0 ? all : [numbers['in-flight']];
-  return { inFlight, settleMs: 1_000 * numbers['warm-up'], warmUpMs, measureMs: 1_000 * numbers.seconds };
+  return {
+    inFlight,
+    firstWarmUpMs: 1_000 * numbers['warm-up'],
+    warmUpMs,
+    measureMs: 1_000 * numbers.seconds,
+  };
 }
 
 async function describeMachine(cluster: RealCluster) {

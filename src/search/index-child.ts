@@ -4,7 +4,7 @@ import type { IndexFile } from './index-file.ts';
 import type { IndexAnswer, IndexRequest } from './index-messages.ts';
 
 // By default V8 optimizes SQLite within the first transactions, which takes as much CPU time as indexing 10,000 messages. With this
-// budget, it optimizes only what has run for about a second.
+// budget, it optimizes only functions that run long. SQLite must be loaded after the flag is set.
 setFlagsFromString('--wasm-tiering-budget=1000000000');
 const indexFiles = await import('./index-file.ts');
 

@@ -19,7 +19,7 @@ import { formatFacts } from './table.ts';
 const peoplePerProcess = 100 * groupMembers;
 /** The first process has few clients. The others pause for their garbage collection, which people on devices of their own do not share. */
 const samplePeople = 10 * groupMembers;
-/** Thousands of clients would share the pauses of a full collection. So there is one before they write, and the next one minutes later. */
+/** A full garbage collection pauses all clients of a process. Each process collects before it writes, and these flags postpone the next one. */
 const collectorFlags = ['--expose-gc', '--no-memory-reducer', '--heap-growing-percent=300'];
 const settleMs = 4_000;
 const connectMs = 240_000;

@@ -6,7 +6,7 @@ import type { Answer, BenchTarget, Measured, Order } from './target.ts';
 export interface BenchPlan {
   readonly inFlight: readonly number[];
   /** Load before the first row. */
-  readonly settleMs: number;
+  readonly firstWarmUpMs: number;
   /** Load before each row. */
   readonly warmUpMs: number;
   readonly measureMs: number;
@@ -27,8 +27,8 @@ export interface BenchRow {
 
 const loadProgram = findProgram('bench-load');
 const patienceMs = 60_000;
-/** V8 optimizes a function after some thousand calls. Code that runs once for each log write gets those only with few messages in flight. */
-const settlePhases = [
+/** V8 optimizes a function after thousands of calls. Log writes are most frequent with one message in flight, so that phase is longest. */
+const firstWarmUpPhases = [
   { inFlight: 64, share: 0.2 },
   { inFlight: 1, share: 0.6 },
   { inFlight: 256, share: 0.2 },
@@ -64,12 +64,12 @@ export class LoadGenerator {
     this.#target = target;
   }
 
-  async open({ settleMs }: BenchPlan): Promise<void> {
+  async open({ firstWarmUpMs }: BenchPlan): Promise<void> {
     const { driver, settings } = this.#target;
     await this.#child.ask({ kind: 'open', driver, settings }, 'opened');
-    if (settleMs === 0) return;
-    for (const { inFlight, share } of settlePhases)
-      await this.measure(inFlight, { warmUpMs: 0, measureMs: share * settleMs });
+    if (firstWarmUpMs === 0) return;
+    for (const { inFlight, share } of firstWarmUpPhases)
+      await this.measure(inFlight, { warmUpMs: 0, measureMs: share * firstWarmUpMs });
   }
 
   async measure(

@@ -25,7 +25,7 @@ export class FlushQueue {
     this.#schedule();
   }
 
-  /** Resolves in the place of a flush, for other work that thousands of connections begin at once. */
+  /** Waits in the queue like a connection that has something to write. Spreads other work over several turns. */
   wait(isUrgent: boolean): Promise<void> {
     return new Promise((flush) => this.add({ flush }, isUrgent));
   }

@@ -160,7 +160,7 @@ export class NativeSession {
       return;
     }
     const { counters, flushes } = this.#dependencies;
-    // One barrier releases all who came during an election. Welcomed in one turn, a crowd would stop the heartbeats.
+    // All clients that arrive during an election get here at once. Welcoming thousands in one turn would delay the heartbeats.
     if (counters.nativeConnections >= crowdConnections) await flushes.wait(this.#hasRequests);
     if (!this.#closed) this.#welcome(hello);
   }
