@@ -59,17 +59,18 @@ t.test('failover: one election replaces a killed leader within 15 ms, also if a 
   }
 });
 
-t.test('failover: a leader that falls silent is replaced within 520 ms', async (t) => {
-  for (let seed = 1; seed <= 30; seed++) {
+t.test('failover: one election replaces a leader that falls silent, within 470 ms', async (t) => {
+  for (let seed = 1; seed <= 60; seed++) {
     const cluster = await TestCluster.led(3, {}, seed);
+    cluster.syncMs = () => 1;
     const { led, followers } = cluster;
+    const { term } = led.engine.status();
     await cluster.propose(led.id, 'last');
+    await cluster.converge();
     cluster.network.isolate(led.id, 'silent');
-    await cluster.clock.advance(520);
-    t.ok(
-      followers.some(({ engine }) => engine.status().role === 'leader'),
-      `seed ${seed}`,
-    );
+    await cluster.clock.advance(470);
+    const elected = followers.map(({ engine }) => engine.status()).find(({ role }) => role === 'leader');
+    t.equal(elected?.term, term + 1, `seed ${seed}`);
     await cluster.stopAll();
   }
 });

@@ -9,7 +9,8 @@ const RANK_MS = 15;
 const STEP_MIN_MS = 20;
 const STEP_SPREAD_MS = 40;
 /** How long to wait for another candidate: two at once would split the votes. */
-const YIELD_TO_MS = { MsgPreVote: 20, MsgVote: 60 } as const;
+const YIELD_TO_PRE_VOTE_MS = 20;
+const YIELD_TO_VOTE_MS = 60;
 const SPLIT_MIN_MS = 5;
 const SPLIT_SPREAD_MS = 20;
 /** Election timeouts after which a silent leader counts as lost. The core waits for between one and two. */
@@ -41,6 +42,9 @@ export class ElectionHints {
   #silentTicks = 0;
   /** Another voter missed the leader before this one did, so the core has ignored its pre-vote. */
   #wasAskedFirst = false;
+  /** Pre-votes have crossed, and this voter lets the other one go first. Once a term: the other one may be unable to win. */
+  #isGivingWay = false;
+  #gaveWayInTerm = -1;
   #stopped = false;
 
   constructor(options: ElectionHintsOptions) {
@@ -71,27 +75,29 @@ export class ElectionHints {
     this.#wasAskedFirst = false;
   }
 
+  /** Whether the message is to be treated as lost. */
+  withholds({ type, reject }: Message): boolean {
+    return this.#isGivingWay && type === 'MsgPreVoteResp' && !reject;
+  }
+
   /** To be called for each message that the core has taken. */
-  observe({ type, reject, index, logTerm }: Message): void {
+  observe(message: Message): void {
     const { driver, random } = this.#options;
+    const { type, reject } = message;
+    if (type === 'MsgVote' || type === 'MsgPreVote') this.#asked(message);
     if (type === 'MsgVoteResp' && reject && driver.status().leader === NONE) {
       // The votes may be split, so campaign again soon instead of after the timeout.
       this.#isVoteSplit = true;
+      this.#prolong();
       this.#after(SPLIT_MIN_MS + random.below(SPLIT_SPREAD_MS + 1));
     }
-    if (type === 'MsgPreVote') this.#wasAskedFirst = true;
-    if ((type !== 'MsgVote' && type !== 'MsgPreVote') || this.#timer === null) return;
-    const { role, lastIndex, lastTerm } = driver.status();
-    if (role === 'candidate') return;
-    const isBehind = logTerm === lastTerm ? index < lastIndex : logTerm < lastTerm;
-    // A candidate with an older log will not get this node's vote, so there is no reason to wait for it.
-    this.#after(isBehind ? 0 : YIELD_TO_MS[type] + random.below(STEP_SPREAD_MS + 1));
   }
 
   leaderElected(leader: MemberId): void {
     this.#timer?.cancel();
     this.#timer = null;
     this.#isVoteSplit = false;
+    this.#isGivingWay = false;
     this.#leader = leader;
     this.#silentTicks = 0;
   }
@@ -99,6 +105,25 @@ export class ElectionHints {
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
+  }
+
+  /** Another voter campaigns. */
+  #asked({ type, from, index, logTerm }: Message): void {
+    const { self, driver, random } = this.#options;
+    const { role, term, lastIndex, lastTerm } = driver.status();
+    const isBehind = logTerm === lastTerm ? index < lastIndex : logTerm < lastTerm;
+    const isPreVote = type === 'MsgPreVote';
+    if (isPreVote) this.#wasAskedFirst = true;
+    // Each would grant the other's pre-vote, and then vote for itself.
+    const hasCrossed = isPreVote && role === 'pre-candidate' && !isBehind;
+    if (hasCrossed && from < self && term !== this.#gaveWayInTerm) {
+      this.#isGivingWay = true;
+      this.#gaveWayInTerm = term;
+      this.#prolong();
+    } else if (this.#timer === null || role === 'candidate') return;
+    const yieldMs = isPreVote ? YIELD_TO_PRE_VOTE_MS : YIELD_TO_VOTE_MS;
+    // A candidate with an older log will not get this node's vote, so there is no reason to wait for it.
+    this.#after(isBehind ? 0 : yieldMs + random.below(STEP_SPREAD_MS + 1));
   }
 
   /** All voters notice the loss at about the same time, and campaign in the order of their ids. */
@@ -110,10 +135,15 @@ export class ElectionHints {
   }
 
   #begin(delayMs: number): void {
-    const { self, clock, timings, voters } = this.#options;
+    const { self, voters } = this.#options;
     if (!voters().includes(self)) return;
-    this.#endMs = clock.monotonicMs() + 2 * timings.tickMs * timings.electionTicks;
+    this.#prolong();
     if (this.#timer === null) this.#after(delayMs);
+  }
+
+  #prolong(): void {
+    const { clock, timings } = this.#options;
+    this.#endMs = clock.monotonicMs() + 2 * timings.tickMs * timings.electionTicks;
   }
 
   #after(delayMs: number): void {
@@ -127,6 +157,7 @@ export class ElectionHints {
   #campaign(): void {
     const { clock, random, driver, campaign } = this.#options;
     this.#timer = null;
+    this.#isGivingWay = false;
     const { role, leader } = driver.status();
     if (clock.monotonicMs() >= this.#endMs || leader !== NONE) return;
     // Campaigning again would discard the votes of a candidate.

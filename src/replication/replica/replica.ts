@@ -227,6 +227,7 @@ export class Replica<Result, Event> {
     if (message.from !== from.incarnation || message.to !== this.#options.identity.incarnation) return false;
     this.#lastReceivedMs.set(from.incarnation, this.#options.clock.monotonicMs());
     this.#hints.heard(from.incarnation);
+    if (this.#hints.withholds(message)) return true;
     // Without disk space, treat the message as lost: the leader repeats it.
     const needsSpace = message.entries.length > 0 || message.snapshot !== null;
     if (needsSpace && !this.#options.diskSpace.acceptsEntries) return true;
