@@ -165,7 +165,7 @@ export class Install implements SnapshotInstall {
   }
 
   #putHead(name: string, head: StreamHead): void {
-    this.#streams.put(name, head, valueChecksum(this.#put(streamHeadKey(name), encodeStreamHead(head))));
+    this.#streams.put(name, this.#put(streamHeadKey(name), encodeStreamHead(head)));
   }
 
   #put(key: string, content: Uint8Array): Buffer {

@@ -1,4 +1,4 @@
-import { firstAbove } from '../base/sorted.ts';
+import { PackedMap } from '../base/packed-map.ts';
 import { StateDamage } from './damage.ts';
 import type { RowDigest } from './head.ts';
 
@@ -28,72 +28,38 @@ export class RunningDigest {
   }
 }
 
+// Scratch space: saves a buffer for each row.
+const scratch = Buffer.alloc(4);
+
 /**
  * Checksums of all rows, kept in memory to update the digest when a row is replaced. A row lost by `level` changes the
  * digest, which is checked at startup.
  */
 export class RowIndex {
-  /** Rows that changed since the start; null: deleted. */
-  readonly #changed = new Map<string, number | null>();
-  readonly #restored = new SortedChecksums();
+  readonly #checksums = new PackedMap();
   readonly #digest = new RunningDigest();
 
   get digest(): RowDigest {
     return this.#digest.value;
   }
 
-  /** Adds a stored row, before any change. Fast for ascending keys. */
-  restore(key: string, checksum: number): void {
-    this.#digest.add(checksum);
-    // `level` sorts by UTF-8, which differs for a few characters.
-    if (!this.#restored.append(key, checksum)) this.#changed.set(key, checksum);
-  }
-
   put(key: string, checksum: number): void {
     this.#subtract(key);
-    this.#changed.set(key, checksum);
+    scratch.writeUInt32LE(checksum);
+    this.#checksums.set(key, scratch);
     this.#digest.add(checksum);
   }
 
   delete(key: string): void {
     this.#subtract(key);
-    if (this.#restored.get(key) === null) this.#changed.delete(key);
-    else this.#changed.set(key, null);
+    this.#checksums.delete(key);
   }
 
   #subtract(key: string): void {
-    const changed = this.#changed.get(key);
-    const before = changed === undefined ? this.#restored.get(key) : changed;
-    if (before !== null) this.#digest.remove(before);
-  }
-}
-
-const BLOCK_KEYS = 32;
-const SEPARATOR = '\n';
-
-/** Checksums by ascending keys, which are joined in blocks: needs neither a hash nor a string for each key. */
-class SortedChecksums {
-  readonly #checksums: number[] = [];
-  readonly #blocks: { readonly last: string; readonly keys: string }[] = [];
-  #unjoined: string[] = [];
-  #last = '';
-
-  /** False if the key cannot be stored. */
-  append(key: string, checksum: number): boolean {
-    if (key <= this.#last || key.includes(SEPARATOR)) return false;
-    this.#last = key;
-    this.#checksums.push(checksum);
-    if (this.#unjoined.push(key) === BLOCK_KEYS) {
-      this.#blocks.push({ last: key, keys: this.#unjoined.join(SEPARATOR) });
-      this.#unjoined = [];
-    }
-    return true;
-  }
-
-  get(key: string): number | null {
-    const block = firstAbove(this.#blocks, ({ last }) => last >= key);
-    const at = (this.#blocks[block]?.keys.split(SEPARATOR) ?? this.#unjoined).indexOf(key);
-    return at < 0 ? null : (this.#checksums[block * BLOCK_KEYS + at] ?? null);
+    const before = this.#checksums.get(key);
+    if (before === undefined) return;
+    scratch.set(before);
+    this.#digest.remove(scratch.readUInt32LE());
   }
 }
 

@@ -1,9 +1,10 @@
 import { crc32c } from '../base/crc.ts';
+import { PackedMap } from '../base/packed-map.ts';
 import { StateDamage } from './damage.ts';
 import type { RowDigest } from './head.ts';
 import { streamHeadKey } from './keys.ts';
 import { RunningDigest } from './row-index.ts';
-import { addHeaderWith, keyChecksum, VALUE_HEADER_BYTES, valueChecksum } from './value.ts';
+import { addHeader, VALUE_HEADER_BYTES, valueChecksum } from './value.ts';
 
 /** Range of a stream, and a checksum of all its records in order, independent of chunk borders. */
 export interface StreamHead {
@@ -59,31 +60,29 @@ function writeHead(bytes: Buffer, at: number, { last, chain, first, base }: Stre
 export function decodeStreamHead(bytes: Buffer): StreamHead {
   if (bytes.length !== HEAD_BYTES && bytes.length !== TRIMMED_HEAD_BYTES)
     throw new StateDamage('value', 'The head of a stream has the wrong length.');
-  const front =
-    bytes.length === HEAD_BYTES
-      ? untrimmed
-      : { first: bytes.readDoubleLE(HEAD_BYTES), base: bytes.readUInt32LE(HEAD_BYTES + 8) };
-  return { last: bytes.readDoubleLE(0), chain: bytes.readUInt32LE(8), ...front };
+  return readHead(bytes, 0, bytes.length);
 }
 
-/** A stream head in memory. Mutable, because busy streams change in every batch. */
-interface CachedHead {
-  last: number;
-  chain: number;
-  first: number;
-  base: number;
-  /** Checksum of the stored head. */
-  checksum: number;
-  readonly key: string;
-  readonly keySum: number;
+function readHead(bytes: Buffer, at: number, end: number): StreamHead {
+  const isTrimmed = end - at === TRIMMED_HEAD_BYTES;
+  return {
+    last: bytes.readDoubleLE(at),
+    chain: bytes.readUInt32LE(at + 8),
+    first: isTrimmed ? bytes.readDoubleLE(at + HEAD_BYTES) : untrimmed.first,
+    base: isTrimmed ? bytes.readUInt32LE(at + HEAD_BYTES + 8) : untrimmed.base,
+  };
 }
+
+// Scratch space: saves a buffer for each read.
+const scratch = Buffer.alloc(VALUE_HEADER_BYTES + TRIMMED_HEAD_BYTES);
 
 /**
  * All stream heads, kept in memory. They reveal missing chunks at the end of a stream. The digest does not depend on
  * how changes were batched, so it is equal on all nodes that applied the same entries.
  */
 export class StreamIndex {
-  readonly #heads = new Map<string, CachedHead>();
+  /** The values as they are stored. */
+  readonly #values = new PackedMap();
   readonly #digest = new RunningDigest();
 
   get digest(): RowDigest {
@@ -91,7 +90,10 @@ export class StreamIndex {
   }
 
   headOf(stream: string): StreamHead {
-    return this.#heads.get(stream) ?? emptyStream;
+    const value = this.#values.get(stream);
+    if (value === undefined) return emptyStream;
+    scratch.set(value);
+    return readHead(scratch, VALUE_HEADER_BYTES, value.length);
   }
 
   /** Appends records, trims the stream if `cut` is given, and returns the new head to write. */
@@ -100,38 +102,33 @@ export class StreamIndex {
     records: readonly Uint8Array[],
     cut: { readonly front: StreamFront; readonly startsAt: number | null } | null = null,
   ): { readonly key: string; readonly value: Buffer } {
-    const known = this.#heads.get(stream);
-    const head = known ?? this.#make(stream);
-    if (cut !== null && cut.startsAt !== null) head.last = cut.startsAt - 1;
-    for (const record of records) head.chain = extendChain(head.chain, record);
-    head.last += records.length;
-    if (cut !== null) Object.assign(head, cut.front);
+    const known = this.headOf(stream);
+    const last = (cut?.startsAt ?? known.last + 1) - 1 + records.length;
+    const { first, base } = cut?.front ?? known;
+    const head = { last, chain: records.reduce(extendChain, known.chain), first, base };
+    const key = streamHeadKey(stream);
     const value = Buffer.allocUnsafe(VALUE_HEADER_BYTES + headBytes(head));
     writeHead(value, VALUE_HEADER_BYTES, head);
-    addHeaderWith(head.keySum, value);
-    if (known !== undefined) this.#digest.remove(known.checksum);
-    head.checksum = valueChecksum(value);
-    this.#digest.add(head.checksum);
-    return { key: head.key, value };
+    this.put(stream, addHeader(key, value));
+    return { key, value };
   }
 
-  put(stream: string, { last, chain, first, base }: StreamHead, checksum: number): void {
-    this.drop(stream);
-    Object.assign(this.#make(stream), { last, chain, first, base, checksum });
-    this.#digest.add(checksum);
+  /** `value`: a valid head as it is stored, with its header. */
+  put(stream: string, value: Buffer): void {
+    this.#subtract(stream);
+    this.#values.set(stream, value);
+    this.#digest.add(valueChecksum(value));
   }
 
   drop(stream: string): void {
-    const known = this.#heads.get(stream);
-    if (known === undefined) return;
-    this.#heads.delete(stream);
-    this.#digest.remove(known.checksum);
+    this.#subtract(stream);
+    this.#values.delete(stream);
   }
 
-  #make(stream: string): CachedHead {
-    const key = streamHeadKey(stream);
-    const made = { ...emptyStream, checksum: 0, key, keySum: keyChecksum(key) };
-    this.#heads.set(stream, made);
-    return made;
+  #subtract(stream: string): void {
+    const before = this.#values.get(stream);
+    if (before === undefined) return;
+    scratch.set(before);
+    this.#digest.remove(valueChecksum(scratch));
   }
 }

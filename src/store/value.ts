@@ -16,13 +16,8 @@ export function wrapValue(key: string, content: Uint8Array): Buffer {
 
 /** Writes the header of a value whose content is already in place. */
 export function addHeader(key: string, value: Buffer): Buffer {
-  return addHeaderWith(keyChecksum(key), value);
-}
-
-/** Like `addHeader`, with a cached checksum of the key. */
-export function addHeaderWith(keySum: number, value: Buffer): Buffer {
   value[0] = VERSION;
-  value.writeUInt32LE(checksumWith(keySum, value), 1);
+  value.writeUInt32LE(checksum(key, value), 1);
   return value;
 }
 
@@ -65,10 +60,6 @@ export function keyChecksum(key: string): number {
 }
 
 function checksum(key: string, value: Buffer): number {
-  return checksumWith(keyChecksum(key), value);
-}
-
-function checksumWith(keySum: number, value: Buffer): number {
-  const afterVersion = crc32c(value, keySum, 0, 1);
+  const afterVersion = crc32c(value, keyChecksum(key), 0, 1);
   return crc32c(value, afterVersion, VALUE_HEADER_BYTES);
 }

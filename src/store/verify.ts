@@ -1,11 +1,11 @@
 import { StateDamage } from './damage.ts';
-import { type Database, scan } from './database.ts';
+import { type Database, scan, scanPages } from './database.ts';
 import { decodeDigest, decodeLink, type Head, type Link, readHead } from './head.ts';
 import { LINK_RANGE, STREAM_HEAD_RANGE, STREAMS_KEY, withoutPrefix } from './keys.ts';
 import { RowIndex, sameDigest } from './row-index.ts';
 import { type RowPage, readRowPages } from './row-pages.ts';
 import { decodeStreamHead, StreamIndex } from './stream-index.ts';
-import { unwrapValue, valueChecksum } from './value.ts';
+import { unwrapValue } from './value.ts';
 
 export interface VerifiedState {
   /** Null if the database is empty. */
@@ -24,7 +24,7 @@ export async function verifyState(database: Database): Promise<VerifiedState> {
   await verifyLinks(database, head);
   const rows = new RowIndex();
   const pages: RowPage[] = [];
-  for await (const page of readRowPages(database, {}, (key, checksum) => rows.restore(key, checksum)))
+  for await (const page of readRowPages(database, {}, (key, checksum) => rows.put(key, checksum)))
     pages.push(page);
   if (head !== null && !sameDigest(rows.digest, head.rows)) {
     throw hole(`found ${rows.digest.count} rows instead of ${head.rows.count}`);
@@ -35,9 +35,15 @@ export async function verifyState(database: Database): Promise<VerifiedState> {
 
 async function verifyStreamHeads(database: Database, head: Head | null): Promise<StreamIndex> {
   const streams = new StreamIndex();
-  for await (const [key, value] of scan(database, STREAM_HEAD_RANGE, 1_000)) {
-    const streamHead = decodeStreamHead(unwrapValue(key, value));
-    streams.put(withoutPrefix(key), streamHead, valueChecksum(value));
+  for await (const entries of scanPages(database, {
+    ...STREAM_HEAD_RANGE,
+    highWaterMarkBytes: 256 * 1_024,
+  })) {
+    for (const [key, value] of entries) {
+      // Throws for a head that cannot be read.
+      decodeStreamHead(unwrapValue(key, value));
+      streams.put(withoutPrefix(key), value);
+    }
   }
   const written = await database.get<string, Buffer>(STREAMS_KEY, {});
   if (head === null && written === undefined && streams.digest.count === 0) return streams;

@@ -5,7 +5,7 @@ import type { Operation } from '../../../src/store/database.ts';
 import { decodeHead, encodeDigest, encodeHead, encodeLink, encodeMark } from '../../../src/store/head.ts';
 import { HEAD_KEY, linkKey, STREAMS_KEY, withoutPrefix } from '../../../src/store/keys.ts';
 import { RowIndex } from '../../../src/store/row-index.ts';
-import { decodeStreamHead, StreamIndex } from '../../../src/store/stream-index.ts';
+import { StreamIndex } from '../../../src/store/stream-index.ts';
 import { addHeader, unwrapValue, valueChecksum, wrapValue } from '../../../src/store/value.ts';
 import type { LevelFiles } from '../level-files.ts';
 import type { Machine } from '../machine.ts';
@@ -108,9 +108,7 @@ function closeHole(files: LevelFiles): void {
     if (key === HEAD_KEY) head = decodeHead(content);
     else if (key.startsWith('l!')) operations.push({ type: 'del', key });
     else if (key.startsWith('r!')) rows.put(withoutPrefix(key), valueChecksum(value));
-    else if (key.startsWith('h!')) {
-      streams.put(withoutPrefix(key), decodeStreamHead(content), valueChecksum(value));
-    }
+    else if (key.startsWith('h!')) streams.put(withoutPrefix(key), value);
   }
   if (head === null) return;
   const { mark } = head;

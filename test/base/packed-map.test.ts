@@ -1,0 +1,48 @@
+import t from 'tap';
+import { PackedMap } from '../../src/base/packed-map.ts';
+import { seededRandom } from '../../src/base/prng.ts';
+
+const inOrder = (a: string, b: string) => Buffer.compare(Buffer.from(a), Buffer.from(b));
+const shown = (entries: Iterable<readonly [string, Uint8Array]>) =>
+  Array.from(entries, ([key, value]) => `${key}=${Buffer.from(value).toString('hex')}`).join();
+
+t.test('packed map: behaves as a sorted Map, with keys and values of all sizes', async (t) => {
+  // The last two have another order in UTF-16.
+  const prefixes = ['', 'a/', 'a/1', 'b'.repeat(253), 'ü', '\ufeff', '\uff5e', '😀'];
+  const sizes = [0, 4, 4, 4, 20, 20, 254, 255, 256, 2_040, 5_000];
+  for (let seed = 1; seed <= 12; seed++) {
+    const random = seededRandom(seed);
+    const [map, model] = [new PackedMap(), new Map<string, Uint8Array>()];
+    const prefix = () => prefixes[random.below(prefixes.length)] ?? '';
+    const sorted = () => [...model].sort(([a], [b]) => inOrder(a, b));
+    const wrong: string[] = [];
+    for (let step = 0; step < 4_000; step++) {
+      const key = seed % 4 === 0 && step < 1_000 ? String(1_000 + step) : prefix() + random.below(30 * seed);
+      const isShrinking = step % 2_000 >= 1_300;
+      if (random.below(10) < (isShrinking ? 9 : 2)) {
+        if (map.delete(key) !== model.delete(key)) wrong.push(`delete ${step}`);
+      } else {
+        const value = new Uint8Array(sizes[random.below(seed % 2 === 0 ? 6 : sizes.length)] ?? 0).fill(step);
+        map.set(key, value);
+        model.set(key, value);
+      }
+      for (const one of [key, prefix() + random.below(30 * seed)].slice(random.below(3)))
+        if (String(map.get(one)) !== String(model.get(one))) wrong.push(`get ${step}`);
+      if (step % 200 !== 0) continue;
+      const start = prefix();
+      if (shown(map.entries(start)) !== shown(sorted().filter(([one]) => one.startsWith(start))))
+        wrong.push(`entries ${step}`);
+      const [from = '', below = ''] = [start, key].sort(inOrder);
+      const between = sorted().filter(([one]) => inOrder(one, from) >= 0 && inOrder(one, below) < 0);
+      if (map.count(from, below) !== between.length) wrong.push(`count ${step}`);
+    }
+    t.strictSame(wrong, [], `seed ${seed}`);
+    const copy = map.copy();
+    for (const key of model.keys()) map.delete(key);
+    t.equal(shown(map.entries()), '');
+    t.equal(map.count('', 'z'), 0);
+    map.set('', new Uint8Array(1));
+    t.equal(shown(map.entries()), '=00');
+    t.ok(shown(copy.entries()) === shown(sorted()), 'a copy stays as it was');
+  }
+});
