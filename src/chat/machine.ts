@@ -41,6 +41,7 @@ import type {
   AttemptView,
   ChatView,
   ConversationView,
+  FrozenHistory,
   GroupView,
   LastLogin,
   SessionView,
@@ -281,8 +282,8 @@ export class ChatMachine implements ChatView {
     }
   }
 
-  amendedMessages(conversation: ConversationId): Iterable<AmendedMessage> {
-    return this.#tables.amendments.allOf(conversation);
+  frozenHistory(): FrozenHistory {
+    return { amended: this.#tables.amendments.frozen(), threadsIn: this.#tables.threads.frozen() };
   }
 
   groupByName(name: string): GroupView | undefined {

@@ -1,5 +1,6 @@
 /** Decodes stored rows. Rows of one kind may need those of another, so all are decoded before any is used. */
 import { CodedError } from '../base/errors.ts';
+import { PackedMap } from '../base/packed-map.ts';
 import { devicesRow, profileRow } from './accounts/profiles.ts';
 import { pushCursorRow, pushSubscriptionRow } from './accounts/push-subscriptions.ts';
 import { lobbyId } from './conversations/conversation.ts';
@@ -66,8 +67,6 @@ const kinds = {
   tokens: tokenRow,
   administrators: administratorRow,
   actions: actionRow,
-  amendmentHeads: amendmentHeadRow,
-  amendedMessages: amendedMessageRow,
   hooks: hookRow,
   pushSubscriptions: pushSubscriptionRow,
   pushCursors: pushCursorRow,
@@ -78,7 +77,6 @@ const kinds = {
   lastSeen: lastSeenRow,
   identities: identityRow,
   details: detailsRow,
-  threads: threadRow,
   origins: originRow,
   importTickets: importTicketRow,
   profiles: profileRow,
@@ -86,48 +84,67 @@ const kinds = {
   preferences: preferencesRow,
 };
 
+/** These stay encoded. */
+const packedKinds = {
+  amendmentHeads: amendmentHeadRow,
+  amendedMessages: amendedMessageRow,
+  threads: threadRow,
+};
+
 type Kind = keyof typeof kinds;
 export type DecodedRows = {
   readonly [Name in Kind]: NonNullable<ReturnType<(typeof kinds)[Name]['decode']>>[];
-};
+} & Readonly<Record<keyof typeof packedKinds, PackedMap>>;
 
-const kindNames = Object.keys(kinds) as Kind[];
-const kindOfPrefix = new Map(kindNames.map((name) => [kinds[name].prefix, name]));
+/** The rows of one kind that were read so far. */
+interface Collected {
+  readonly name: string;
+  readonly decode: (id: string, value: Uint8Array) => unknown;
+  readonly rows: unknown[] | PackedMap;
+}
 
 export class RowLoader {
-  readonly #rows = Object.fromEntries(kindNames.map((name) => [name, [] as unknown[]])) as Record<
-    Kind,
-    unknown[]
-  >;
+  readonly #byPrefix = new Map<string, Collected>(
+    Object.entries({ ...kinds, ...packedKinds }).map(([name, { prefix, decode }]) => [
+      prefix,
+      { name, decode, rows: name in packedKinds ? new PackedMap() : [] },
+    ]),
+  );
+  /** Conversations that have amended messages, each with the key of one of them. */
+  readonly #amended = new Map<string, string>();
 
   /** Throws `CodedError` DATA_DAMAGED naming a row that cannot be decoded. */
   add(key: string, value: Uint8Array): void {
-    const kind = kindOfPrefix.get(key.slice(0, 2));
-    const row = kind === undefined ? null : kinds[kind].decode(key.slice(2), value);
+    const [prefix, id] = [key.slice(0, 2), key.slice(2)];
+    const kind = this.#byPrefix.get(prefix);
+    const row = kind?.decode(id, value) ?? null;
     if (kind === undefined || row === null) {
       throw damaged(key, 'cannot be read: damaged, or of a newer version');
     }
-    this.#rows[kind].push(row);
+    if (Array.isArray(kind.rows)) kind.rows.push(row);
+    else kind.rows.set(id, value);
+    if (prefix === rowPrefix.amended) this.#amended.set(id.slice(0, id.lastIndexOf('/')), key);
   }
 
   /** Throws `CodedError` DATA_DAMAGED naming a row whose parent is missing. */
   finish(): DecodedRows {
-    const rows = this.#rows as DecodedRows;
-    checkParents(rows);
+    const rows = Object.fromEntries(
+      Array.from(this.#byPrefix.values(), ({ name, rows }) => [name, rows]),
+    ) as DecodedRows;
+    checkGroups(rows);
+    for (const [conversation, key] of this.#amended) {
+      if (rows.amendmentHeads.get(conversation) === undefined)
+        throw damaged(key, 'is of amendments that are missing');
+    }
     return rows;
   }
 }
 
-function checkParents({ groups, members, amendmentHeads, amendedMessages }: DecodedRows): void {
+function checkGroups({ groups, members }: DecodedRows): void {
   const groupIds = new Set(groups.map(({ id }) => id));
   for (const { conversation, account } of members) {
     if (conversation === lobbyId || groupIds.has(conversation)) continue;
     throw damaged(`${rowPrefix.member}${conversation}/${account}`, 'is of a group that is missing');
-  }
-  const amended = new Set(amendmentHeads.map(({ conversation }) => conversation));
-  for (const { conversation, sequence } of amendedMessages) {
-    if (amended.has(conversation)) continue;
-    throw damaged(`${rowPrefix.amended}${conversation}/${sequence}`, 'is of amendments that are missing');
   }
 }
 

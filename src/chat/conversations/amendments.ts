@@ -2,6 +2,7 @@
  * Changes to messages that were sent. Each amendment is a record in its conversation's second stream, with its own revision. The result is
  * kept here, one row for each amended message. Texts are in the records only, so that memory does not grow with them.
  */
+import type { PackedMap } from '../../base/packed-map.ts';
 import { encodeAmendment } from '../codecs/amendment-codec.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import {
@@ -10,7 +11,7 @@ import {
   amendedMessageRow,
   amendmentHeadRow,
 } from '../rows/conversation-rows.ts';
-import { Table } from '../rows/table.ts';
+import { type PackedRows, PackedTable } from '../rows/packed-table.ts';
 import type {
   AmendedMessage,
   Amendment,
@@ -43,16 +44,14 @@ const unamended = {
 
 export class Amendments {
   readonly #changes: ChangeSet;
-  readonly #heads: Table<ConversationId, AmendmentHead>;
+  readonly #heads: PackedTable<AmendmentHead>;
   /** Rows written in older formats may hold one emoji in two forms. */
-  readonly #messages: Table<string, AmendedMessageData>;
-  /** Sequences of the amended messages. */
-  readonly #byConversation = new Map<ConversationId, Set<number>>();
+  readonly #messages: PackedTable<AmendedMessageData>;
 
   constructor(changes: ChangeSet) {
     this.#changes = changes;
-    this.#heads = new Table(changes, amendmentHeadRow);
-    this.#messages = new Table(changes, amendedMessageRow);
+    this.#heads = new PackedTable(changes, amendmentHeadRow);
+    this.#messages = new PackedTable(changes, amendedMessageRow);
   }
 
   headOf(conversation: ConversationId): AmendmentHead | undefined {
@@ -60,22 +59,19 @@ export class Amendments {
   }
 
   of(conversation: ConversationId, sequence: number): AmendedMessage | undefined {
-    if (this.#byConversation.get(conversation)?.has(sequence) !== true) return undefined;
-    const message = this.#messages.get(amendedMessageId({ conversation, sequence }));
-    return message && { ...message, reactions: mergeReactions(message.reactions) };
+    return amendedIn(this.#messages, { conversation, sequence });
+  }
+
+  /** Like `of`, for the state as it is now. */
+  frozen(): Amendments['of'] {
+    const messages = this.#messages.copy();
+    return (conversation, sequence) => amendedIn(messages, { conversation, sequence });
   }
 
   /** For `apply`: depends on the entry's format, not on this node's version. */
   reactionsTo(message: MessagePosition, { format }: EntryMetadata): readonly Reaction[] {
     const { reactions = [] } = this.#messages.get(amendedMessageId(message)) ?? {};
     return format >= mergingFormat ? mergeReactions(reactions) : reactions;
-  }
-
-  *allOf(conversation: ConversationId): Iterable<AmendedMessage> {
-    for (const sequence of this.#byConversation.get(conversation) ?? []) {
-      const message = this.of(conversation, sequence);
-      if (message !== undefined) yield message;
-    }
   }
 
   /** The caller has checked that the change is allowed and changes something. */
@@ -88,15 +84,15 @@ export class Amendments {
     this.#heads.put({ conversation, lastRevision: revision, lastIndex: entry.index });
     switch (change.kind) {
       case 'text':
-        this.#put({ ...message, textRevision: revision, editedMs: amendedMs });
+        this.#messages.put({ ...message, textRevision: revision, editedMs: amendedMs });
         break;
       case 'deleted':
-        this.#put({ ...message, isDeleted: true, textRevision: 0, editedMs: 0, reactions: [] });
+        this.#messages.put({ ...message, isDeleted: true, textRevision: 0, editedMs: 0, reactions: [] });
         break;
       case 'reaction': {
         const given = this.reactionsTo(position, entry);
         const reactions = withReaction(given, change.reaction, by, change.present);
-        this.#put({ ...message, reactionRevision: revision, reactions });
+        this.#messages.put({ ...message, reactionRevision: revision, reactions });
         break;
       }
     }
@@ -109,12 +105,11 @@ export class Amendments {
   adopt(message: AmendedMessageData): void {
     const { conversation } = message;
     this.#heads.put(this.headOf(conversation) ?? { conversation, lastRevision: 0, lastIndex: 0 });
-    this.#put(message);
+    this.#messages.put(message);
   }
 
   /** Deletes the state of a message that no longer exists. */
   forget(conversation: ConversationId, sequence: number): void {
-    if (this.#byConversation.get(conversation)?.delete(sequence) !== true) return;
     this.#messages.delete(amendedMessageId({ conversation, sequence }));
   }
 
@@ -122,16 +117,14 @@ export class Amendments {
   drop(conversation: ConversationId): void {
     const head = this.headOf(conversation);
     if (head === undefined) return;
-    for (const sequence of this.#byConversation.get(conversation) ?? []) this.forget(conversation, sequence);
-    this.#byConversation.delete(conversation);
+    for (const id of this.#messages.ids(`${conversation}/`)) this.#messages.delete(id);
     this.#heads.delete(conversation);
     if (head.lastRevision > 0) this.#changes.dropStream(amendmentStream(conversation));
   }
 
-  restore(heads: readonly AmendmentHead[], messages: readonly AmendedMessageData[]): void {
+  restore(heads: PackedMap, messages: PackedMap): void {
     this.#heads.restore(heads);
     this.#messages.restore(messages);
-    for (const message of messages) this.#index(message);
   }
 
   *rows(): Iterable<Row> {
@@ -142,16 +135,13 @@ export class Amendments {
   clear(): void {
     this.#heads.clear();
     this.#messages.clear();
-    this.#byConversation.clear();
   }
+}
 
-  #put(message: AmendedMessageData): void {
-    this.#index(message);
-    this.#messages.put(message);
-  }
-
-  #index({ conversation, sequence }: MessagePosition): void {
-    const sequences = this.#byConversation.get(conversation) ?? new Set();
-    this.#byConversation.set(conversation, sequences.add(sequence));
-  }
+function amendedIn(
+  messages: PackedRows<AmendedMessageData>,
+  position: MessagePosition,
+): AmendedMessage | undefined {
+  const message = messages.isEmpty ? undefined : messages.get(amendedMessageId(position));
+  return message && { ...message, reactions: mergeReactions(message.reactions) };
 }

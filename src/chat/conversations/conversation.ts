@@ -90,13 +90,15 @@ abstract class BaseConversation {
 /** One or two members, stored in the conversation's own row. */
 export class DirectConversation extends BaseConversation implements DirectView, ConversationData, Row {
   readonly kind = 'direct';
-  readonly key: string;
   readonly #memberships: Membership[];
 
   constructor(data: ConversationData) {
     super(data);
-    this.key = rowPrefix.conversation + data.id;
     this.#memberships = data.memberships.map((membership) => new Membership(membership));
+  }
+
+  get key(): string {
+    return rowPrefix.conversation + this.id;
   }
 
   get memberships(): readonly Membership[] {

@@ -1,53 +1,48 @@
 /** Threads, one row for each. Records of messages do not name their thread: without its row, the replies are quoted replies. */
-import { firstAbove } from '../../base/sorted.ts';
+import { PackedMap } from '../../base/packed-map.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import { threadId, threadRow } from '../rows/conversation-rows.ts';
-import { Table } from '../rows/table.ts';
+import { PackedTable } from '../rows/packed-table.ts';
 import type { Thread, ThreadsView } from '../vocabulary/thread-types.ts';
 import type { AccountId, ConversationId, Message } from '../vocabulary/types.ts';
+import { ThreadReplies } from './thread-replies.ts';
 
 const shownAuthors = 5;
-
-/** The replies of all threads of a conversation, ascending, each with its root at the same position. */
-interface ReplyIndex {
-  readonly sequences: number[];
-  readonly roots: number[];
-}
+const noValue = new Uint8Array(0);
 
 export class Threads implements ThreadsView {
-  readonly #threads: Table<string, Thread>;
-  readonly #replies = new Map<ConversationId, ReplyIndex>();
-  /** Ids of rows. */
-  readonly #followed = new Map<AccountId, Set<string>>();
+  readonly #threads: PackedTable<Thread>;
+  #replies = new ThreadReplies();
+  /** Keys: `<account>/<id of the row>`. */
+  #followed = new PackedMap();
 
   constructor(changes: ChangeSet) {
-    this.#threads = new Table(changes, threadRow);
+    this.#threads = new PackedTable(changes, threadRow);
   }
 
   of(conversation: ConversationId, root: number): Thread | undefined {
-    return this.#replies.has(conversation) ? this.#threads.get(threadId({ conversation, root })) : undefined;
+    return this.#threads.isEmpty ? undefined : this.#threads.get(threadId({ conversation, root }));
   }
 
   rootOf(conversation: ConversationId, sequence: number): number | undefined {
-    const index = this.#replies.get(conversation);
-    if (index === undefined) return undefined;
-    const at = firstAbove(index.sequences, (reply) => reply >= sequence);
-    return index.sequences[at] === sequence ? index.roots[at] : undefined;
+    return this.#replies.rootOf(conversation, sequence);
   }
 
   repliesAfter(conversation: ConversationId, sequence: number): number {
-    const sequences = this.#replies.get(conversation)?.sequences ?? [];
-    return sequences.length - firstAbove(sequences, (reply) => reply > sequence);
+    return this.#replies.countAfter(conversation, sequence);
   }
 
-  in(conversation: ConversationId): readonly Thread[] {
-    return [...new Set(this.#replies.get(conversation)?.roots)].flatMap(
-      (root) => this.of(conversation, root) ?? [],
-    );
+  /** Returns a function for the threads of a conversation as they are now, by root. */
+  frozen(): (conversation: ConversationId) => readonly Thread[] {
+    const threads = this.#threads.copy();
+    return (conversation) => [...threads.values(`${conversation}/`)].sort((a, b) => a.root - b.root);
   }
 
   followedBy(account: AccountId): readonly Thread[] {
-    return [...(this.#followed.get(account) ?? [])].flatMap((id) => this.#threads.get(id) ?? []);
+    const prefix = `${account}/`;
+    return [...this.#followed.entries(prefix)].flatMap(
+      ([key]) => this.#threads.get(key.slice(prefix.length)) ?? [],
+    );
   }
 
   /** Adds the conversation's newest message to the thread of `root`, which is not itself a reply in a thread. */
@@ -62,7 +57,7 @@ export class Threads implements ThreadsView {
       authors: [...new Set([...authors, from])].slice(0, shownAuthors),
       followers,
     });
-    this.#indexReply(conversation, sequence, root);
+    this.#replies.add(conversation, root, [sequence]);
   }
 
   /** Undefined if the account does not follow the thread. */
@@ -76,39 +71,32 @@ export class Threads implements ThreadsView {
     if (thread === undefined) return;
     const others = thread.followers.filter((follower) => follower.account !== account);
     this.#threads.put({ ...thread, followers: read === null ? others : [...others, { account, read }] });
-    if (read === null) this.#followed.get(account)?.delete(threadId(thread));
-    else this.#indexFollower(account, threadId(thread));
+    if (read === null) this.#followed.delete(followedKey(account, thread));
+    else this.#followed.set(followedKey(account, thread), noValue);
   }
 
   removeFollower(account: AccountId): void {
     for (const { conversation, root } of this.followedBy(account))
       this.follow(conversation, root, account, null);
-    this.#followed.delete(account);
   }
 
   /** Deletes the threads whose root is below the sequence. */
   dropBelow(conversation: ConversationId, first: number): void {
-    const index = this.#replies.get(conversation);
-    if (index === undefined) return;
-    for (const root of new Set(index.roots.filter((each) => each < first))) {
-      const id = threadId({ conversation, root });
-      for (const { account } of this.#threads.get(id)?.followers ?? [])
-        this.#followed.get(account)?.delete(id);
+    const prefix = `${conversation}/`;
+    for (const id of this.#threads.ids(prefix)) {
+      const thread = Number(id.slice(prefix.length)) < first ? this.#threads.get(id) : undefined;
+      if (thread === undefined) continue;
+      for (const { account } of thread.followers) this.#followed.delete(followedKey(account, thread));
+      this.#replies.remove(conversation, thread.replies);
       this.#threads.delete(id);
     }
-    const sequences = index.sequences.filter((_, at) => (index.roots[at] ?? 0) >= first);
-    if (sequences.length === 0) this.#replies.delete(conversation);
-    else this.#replies.set(conversation, { sequences, roots: index.roots.filter((root) => root >= first) });
   }
 
-  restore(threads: readonly Thread[]): void {
-    this.#threads.restore(threads);
-    const replies = threads.flatMap((thread) => thread.replies.map((sequence) => ({ sequence, thread })));
-    replies.sort((a, b) => a.sequence - b.sequence);
-    for (const { sequence, thread } of replies) this.#indexReply(thread.conversation, sequence, thread.root);
-    for (const thread of threads) {
-      const id = threadId(thread);
-      for (const { account } of thread.followers) this.#indexFollower(account, id);
+  restore(rows: PackedMap): void {
+    this.#threads.restore(rows);
+    for (const thread of this.#threads.values()) {
+      this.#replies.add(thread.conversation, thread.root, thread.replies);
+      for (const { account } of thread.followers) this.#followed.set(followedKey(account, thread), noValue);
     }
   }
 
@@ -118,18 +106,11 @@ export class Threads implements ThreadsView {
 
   clear(): void {
     this.#threads.clear();
-    this.#replies.clear();
-    this.#followed.clear();
+    this.#replies = new ThreadReplies();
+    this.#followed = new PackedMap();
   }
+}
 
-  #indexReply(conversation: ConversationId, sequence: number, root: number): void {
-    const index = this.#replies.get(conversation) ?? { sequences: [], roots: [] };
-    this.#replies.set(conversation, index);
-    index.sequences.push(sequence);
-    index.roots.push(root);
-  }
-
-  #indexFollower(account: AccountId, id: string): void {
-    this.#followed.set(account, (this.#followed.get(account) ?? new Set<string>()).add(id));
-  }
+function followedKey(account: AccountId, thread: Thread): string {
+  return `${account}/${threadId(thread)}`;
 }

@@ -168,12 +168,12 @@ export function decodeConversation(id: ConversationId, value: Uint8Array): Conve
     const length = reader.count();
     if (layout === 1)
       return { id, memberships: readFirstMemberships(reader, length), lastSequence, lastIndex };
-    const memberships = Array.from({ length }, () => ({
-      account: reader.integer(),
-      joinedIndex: 0,
-      joinedBehind: 0,
-      ...readCursors(reader),
-    }));
+    const memberships: MembershipData[] = [];
+    while (memberships.length < length) {
+      const account = reader.integer();
+      const { delivered, read, outOfOrderAcks } = readCursors(reader);
+      memberships.push({ account, joinedIndex: 0, joinedBehind: 0, delivered, read, outOfOrderAcks });
+    }
     return { id, memberships, lastSequence, lastIndex };
   });
 }

@@ -23,8 +23,6 @@ export interface ThreadsView {
   readBy(conversation: ConversationId, root: number, account: AccountId): number | undefined;
   /** Number of replies, in all threads of the conversation, above the sequence. */
   repliesAfter(conversation: ConversationId, sequence: number): number;
-  /** Unordered. */
-  in(conversation: ConversationId): Iterable<Thread>;
   /** Unordered. Includes threads of groups that the account has left. */
   followedBy(account: AccountId): Iterable<Thread>;
 }

@@ -8,7 +8,7 @@ import type { ImportsView } from './import-types.ts';
 import type { PreferencesView, ProfilesView } from './profile-types.ts';
 import type { PushView } from './push-types.ts';
 import type { RetentionData } from './retention-types.ts';
-import type { ThreadsView } from './thread-types.ts';
+import type { Thread, ThreadsView } from './thread-types.ts';
 import type { TokenId, TokenView } from './token-types.ts';
 import type {
   Account,
@@ -20,6 +20,13 @@ import type {
   ReceiptData,
   SessionId,
 } from './types.ts';
+
+/** The amendments and threads of one moment. Stays valid, and takes memory only for what changes later. */
+export interface FrozenHistory {
+  readonly amended: ChatView['amended'];
+  /** Sorted by root. */
+  readonly threadsIn: (conversation: ConversationId) => readonly Thread[];
+}
 
 export interface ChatView {
   accountByName(name: string): Account | undefined;
@@ -79,8 +86,7 @@ export interface ChatView {
   retentionOf(conversation: ConversationId): RetentionData | undefined;
   /** Conversations for which `retain` would change something. */
   retentionDue(defaultMs: number | null, clusterMs: number): Iterable<ConversationId>;
-  /** Unordered. */
-  amendedMessages(conversation: ConversationId): Iterable<AmendedMessage>;
+  frozenHistory(): FrozenHistory;
   groupByName(name: string): GroupView | undefined;
   /** The same, without groups that are hidden from the account. */
   groupFor(account: AccountId | null, name: string): GroupView | undefined;

@@ -13,7 +13,6 @@ import type { ExportLine } from './file-exporter.ts';
 
 export interface ConversationSettings {
   readonly details: ConversationDetails;
-  readonly threads: readonly Thread[];
   readonly preferences: readonly (Preferences & { readonly account: AccountId })[];
 }
 
@@ -52,10 +51,9 @@ export class ExportedSettings {
   }
 
   capture(conversation: ConversationId, members: readonly AccountId[]): ConversationSettings {
-    const { details, threads, preferences } = this.#view;
+    const { details, preferences } = this.#view;
     return {
       details: details.of(conversation),
-      threads: [...threads.in(conversation)].sort((a, b) => a.root - b.root),
       preferences: members.flatMap((account) => {
         const own = preferences.of(account, conversation);
         return own === undefined ? [] : [{ ...own, account }];
@@ -65,7 +63,8 @@ export class ExportedSettings {
 
   /** They follow the conversation's messages. */
   *linesOf(
-    { details, threads, preferences }: ConversationSettings,
+    { details, preferences }: ConversationSettings,
+    threads: readonly Thread[],
     conversation: string | readonly string[],
   ): Generator<ExportLine, void, void> {
     const { topic, topicMs, description } = details;

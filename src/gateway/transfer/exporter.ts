@@ -19,7 +19,7 @@ import type {
   Message,
   MessageBody,
 } from '../../chat/vocabulary/types.ts';
-import type { ChatView, ConversationView, GroupView } from '../../chat/vocabulary/view.ts';
+import type { ChatView, ConversationView, FrozenHistory, GroupView } from '../../chat/vocabulary/view.ts';
 import { deletedMessageText } from '../../protocol/requests.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import { uuidFromName } from '../secrets/identifiers.ts';
@@ -38,8 +38,6 @@ interface Captured {
   readonly ageMs: number | null;
   readonly lastSequence: number;
   readonly memberships: readonly MembershipData[];
-  /** By sequence. */
-  readonly amended: ReadonlyMap<number, AmendedMessage>;
   readonly settings: ConversationSettings;
 }
 
@@ -54,6 +52,7 @@ export class Exporter {
   readonly #accounts: readonly Account[];
   readonly #uuids: ReadonlyMap<AccountId, string>;
   readonly #settings: ExportedSettings;
+  readonly #history: FrozenHistory;
   /** Names given to deleted accounts, in order of appearance. */
   readonly #deleted = new Map<AccountId, string>();
   readonly #formerUuids: ReadonlyMap<AccountId, string>;
@@ -67,6 +66,7 @@ export class Exporter {
     this.#view = view;
     this.#store = store;
     this.#files = files;
+    this.#history = view.frozenHistory();
     this.#accounts = view.accounts().filter(({ kind }) => kind !== 'guest');
     this.#uuids = new Map(this.#accounts.map(({ id, uuid }) => [id, uuid]));
     this.#settings = new ExportedSettings(view, this.#uuids);
@@ -86,7 +86,7 @@ export class Exporter {
       .map((group) => ({ group: this.#groupLine(group), ...this.#capture(group, [...group.members()]) }));
     const lobby = view.conversation(lobbyId);
     const common = lobby === undefined ? [] : [this.#capture(lobby, [...this.#uuids.keys()])];
-    const directs = this.#accounts.map(({ id }) => this.#captureDirects(id));
+    const directs = this.#captureDirects();
     const receipts = this.#accounts.flatMap(({ id }) => view.allReceiptsOf(id));
     return this.#write(heads, groups, common, directs, receipts);
   }
@@ -141,7 +141,8 @@ export class Exporter {
   ): AsyncGenerator<ExportLine, void, void> {
     const { id, firstSequence, lastSequence, ageMs, settings } = captured;
     const timePeaks = new Set(settings.details.timePeaks);
-    const threadReplies = new Set(settings.threads.flatMap(({ replies }) => replies));
+    const threads = this.#history.threadsIn(id);
+    const threadReplies = new Set(threads.flatMap(({ replies }) => replies));
     if (ageMs !== null || firstSequence > 1)
       yield { kind: 'kept', conversation, ageMs, first: firstSequence };
     for (let from = firstSequence; from <= lastSequence; from += pageRecords) {
@@ -151,7 +152,7 @@ export class Exporter {
         throw new CodedError('BUSY', cutShort);
       }
       for (const { sequence, record } of records) {
-        const amended = captured.amended.get(sequence);
+        const amended = this.#history.amended(id, sequence);
         const sent = decodeMessage(id, sequence, record);
         const message = amended === undefined ? sent : await this.#present(sent, amended);
         yield* this.#introduce(message.from);
@@ -166,7 +167,7 @@ export class Exporter {
         if (amended !== undefined) yield* this.#amended(amended, conversation);
       }
     }
-    yield* this.#settings.linesOf(settings, conversation);
+    yield* this.#settings.linesOf(settings, threads, conversation);
   }
 
   /** The message as it was when the export began, without deleted text. */
@@ -242,11 +243,19 @@ export class Exporter {
       .map(({ captured }) => captured);
   }
 
-  #captureDirects(account: AccountId): readonly Captured[] {
-    return this.#view
-      .conversationsOf(account)
-      .filter((conversation) => conversation.kind === 'direct')
-      .map((conversation) => this.#capture(conversation, conversation.members));
+  /** Those of each account; both members share one copy. */
+  #captureDirects(): readonly (readonly Captured[])[] {
+    const copies = new Map<ConversationId, Captured>();
+    return this.#accounts.map(({ id }) =>
+      this.#view
+        .conversationsOf(id)
+        .filter((conversation) => conversation.kind === 'direct')
+        .map((direct) => {
+          const copy = copies.get(direct.id) ?? this.#capture(direct, direct.members);
+          copies.set(direct.id, copy);
+          return copy;
+        }),
+    );
   }
 
   /** Copies the conversation's rows, with the memberships of exported accounts. */
@@ -266,11 +275,9 @@ export class Exporter {
       });
     }
     const { id, firstSequence, lastSequence } = conversation;
-    const amended = new Map<number, AmendedMessage>();
-    for (const one of this.#view.amendedMessages(id)) amended.set(one.sequence, copyOf(one));
     const ageMs = this.#view.retentionOf(id)?.ageMs ?? null;
     const settings = this.#settings.capture(id, members);
-    return { id, firstSequence, lastSequence, ageMs, memberships, amended, settings };
+    return { id, firstSequence, lastSequence, ageMs, memberships, settings };
   }
 
   #accountLine(account: Account): ExportLine {
@@ -329,12 +336,6 @@ function exportedBody(body: MessageBody): MessageBody {
   if (body.kind === 'file') return body;
   const { kind, text, via, manner } = body;
   return { kind, text, ...(via === undefined ? {} : { via }), ...(manner === undefined ? {} : { manner }) };
-}
-
-/** The state keeps changing the original. */
-function copyOf(amended: AmendedMessage): AmendedMessage {
-  const { sequence, revision, textRevision, editedMs, isDeleted, reactionRevision, reactions } = amended;
-  return { sequence, revision, textRevision, editedMs, isDeleted, reactionRevision, reactions };
 }
 
 /** UUID of the account with the lowest id. */

@@ -1,0 +1,91 @@
+import { assert } from '../../base/assert.ts';
+import { PackedMap } from '../../base/packed-map.ts';
+import type { ChangeSet, Row } from './changes.ts';
+import type { RowType } from './table.ts';
+
+/** Rows that are kept encoded, by id. Reading one costs about a microsecond. */
+export class PackedRows<Data> {
+  protected readonly type: RowType<string, Data>;
+  protected packed: PackedMap;
+  /** A command reads its row several times. */
+  protected last: { readonly id: string; readonly data: Data } | null = null;
+
+  constructor(type: RowType<string, Data>, packed = new PackedMap()) {
+    this.type = type;
+    this.packed = packed;
+  }
+
+  get isEmpty(): boolean {
+    return this.packed.isEmpty;
+  }
+
+  get(id: string): Data | undefined {
+    if (this.last?.id === id) return this.last.data;
+    const value = this.packed.get(id);
+    if (value === undefined) return undefined;
+    this.last = { id, data: this.#decode(id, value) };
+    return this.last.data;
+  }
+
+  ids(prefix: string): readonly string[] {
+    return Array.from(this.packed.entries(prefix), ([id]) => id);
+  }
+
+  /** The rows whose ids begin with the prefix. They must not change meanwhile. */
+  *values(prefix = ''): Generator<Data> {
+    for (const [id, value] of this.packed.entries(prefix)) yield this.#decode(id, value);
+  }
+
+  #decode(id: string, value: Uint8Array): Data {
+    const data = this.type.decode(id, value);
+    assert(data !== null, 'rows in memory can be decoded');
+    return data;
+  }
+}
+
+/** A table for rows whose number grows with the history. They take a tenth of the memory that they would as objects. */
+export class PackedTable<Data> extends PackedRows<Data> {
+  readonly #changes: ChangeSet;
+
+  constructor(changes: ChangeSet, type: RowType<string, Data>) {
+    super(type);
+    this.#changes = changes;
+  }
+
+  /** Inserts or replaces. */
+  put(data: Data): void {
+    const id = this.type.idOf(data);
+    const value = this.type.encode(data);
+    this.packed.set(id, value);
+    this.last = { id, data };
+    this.#changes.put(this.#rowOf(id, value));
+  }
+
+  delete(id: string): void {
+    this.last = null;
+    if (this.packed.delete(id)) this.#changes.delete(this.#rowOf(id, new Uint8Array(0)));
+  }
+
+  /** The rows as they are now. */
+  copy(): PackedRows<Data> {
+    return new PackedRows(this.type, this.packed.copy());
+  }
+
+  /** Takes over stored rows, all of which can be decoded. */
+  restore(packed: PackedMap): void {
+    this.packed = packed;
+    this.last = null;
+  }
+
+  *rows(): Iterable<Row> {
+    for (const [id, value] of this.packed.entries()) yield this.#rowOf(id, value);
+  }
+
+  clear(): void {
+    this.restore(new PackedMap());
+  }
+
+  #rowOf(id: string, value: Uint8Array): Row {
+    return { key: this.type.prefix + id, noted: false, encode: () => value };
+  }
+}
