@@ -11,33 +11,37 @@ import type { Program } from '../src/cli/program/arguments.ts';
 import { inColumns } from '../src/cli/program/columns.ts';
 import { programArguments } from '../test/harness/built-programs.ts';
 import type { RealCluster } from '../test/harness/real-cluster.ts';
+import { restartMs } from './support/bench/footprint.ts';
 import { cpuTimeMs } from './support/cpu-time.ts';
 import { generatedExports } from './support/generated-exports.ts';
 import { readCommandLine, runToEnd, withCluster } from './support/program.ts';
 
 const program: Program = {
   command: 'node --import tsx scripts/import-bench.ts',
-  summary: 'Imports a tenth of the messages, then all of them, each twice, and shows time and peak memory.',
+  summary:
+    'Imports a tenth of the messages, then all of them, each twice, and shows time, peak memory and the next start.',
   flags: [
     { name: 'messages', value: 'M', help: 'in conversations of 50 (default 1,000,000)' },
     { name: 'format', value: 'slack|sql', help: 'of the export (default slack)' },
     { name: 'nodes', value: 'N', help: 'of the cluster (default 1)' },
+    { name: 'once', help: 'only one import of all messages' },
   ],
 };
 
-const { messages, generate, nodes } = readCommandLine(program, (args) => {
+const { messages, generate, nodes, isOnce } = readCommandLine(program, (args) => {
   const generate = generatedExports.get(args.text('format') ?? 'slack');
   if (generate === undefined) throw new CodedError('USAGE', '--format must be slack or sql');
   return {
     generate,
     messages: args.integer('messages', 1_000, 10_000_000) ?? 1_000_000,
     nodes: args.integer('nodes', 1, 5) ?? 1,
+    isOnce: args.has('once'),
   };
 });
 
 await runToEnd(async () => {
   const rows: string[][] = [];
-  for (const count of [Math.floor(messages / 10), messages]) {
+  for (const count of isOnce ? [messages] : [Math.floor(messages / 10), messages]) {
     rows.push(
       ...(await withCluster(
         { label: 'import', nodes, logLevel: 'warn' },
@@ -48,7 +52,18 @@ await runToEnd(async () => {
   }
   console.log(
     inColumns(
-      ['messages', 'run', 'seconds', 'µs each', 'CPU µs: command', 'node', 'peak MB: command', 'node'],
+      [
+        'messages',
+        'run',
+        'seconds',
+        'µs each',
+        'CPU µs: command',
+        'node',
+        'peak MB: command',
+        'node',
+        'start: ms',
+        'MB',
+      ],
       rows,
     ),
   );
@@ -61,7 +76,8 @@ async function measure(cluster: RealCluster, count: number): Promise<string[][]>
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, content);
   }
-  return [await importOnce(cluster, count, 'first'), await importOnce(cluster, count, 'repeated')];
+  const first = await importOnce(cluster, count, 'first');
+  return isOnce ? [first] : [first, await importOnce(cluster, count, 'repeated')];
 }
 
 async function importOnce(cluster: RealCluster, count: number, run: 'first' | 'repeated'): Promise<string[]> {
@@ -84,10 +100,12 @@ async function importOnce(cluster: RealCluster, count: number, run: 'first' | 'r
   const each = [elapsedMs, commandMs, ((await cpuTimeMs(node)) ?? 0) - nodeBeforeMs].map(
     (ms) => (1_000 * ms) / count,
   );
+  const peaks = [commandMb, await peakMb(node)];
+  const start = [await restartMs(cluster, 1, 'SIGTERM'), await peakMb(cluster.process(1).pid)];
   return [
     String(count),
     run,
-    ...[elapsedMs / 1_000, ...each, commandMb, await peakMb(node)].map((value) => value.toFixed(0)),
+    ...[elapsedMs / 1_000, ...each, ...peaks, ...start].map((value) => value.toFixed(0)),
   ];
 }
 
