@@ -1,6 +1,8 @@
 /** What people keep track of in their conversations: threads, pins and preferences. */
 import { Type } from '@sinclair/typebox';
-import { amendable, message, ofMessage, preferences, unknown } from './messages.ts';
+import { message } from './message-entries.ts';
+import { preferences } from './message-reads.ts';
+import { amendable, ofMessage, unknown } from './messages.ts';
 import { amendment, type Change, change, type Operation } from './operation.ts';
 import { closed, flag, natural, staleness, text } from './schemas.ts';
 
