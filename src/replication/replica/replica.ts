@@ -8,7 +8,6 @@ import {
   type MemberId,
   type Message,
   NONE,
-  type PeerStatus,
   type RaftStatus,
   type ReadState,
   type Snapshot,
@@ -17,13 +16,7 @@ import {
 import type { AppliedMark, StateStore } from '../../store/state-store.ts';
 import type { LogStore } from '../../wal/log-store.ts';
 import { encodeEnvelope, type ProposalTag } from '../formats/envelope.ts';
-import {
-  type Directory,
-  decodeDirectory,
-  isVoter,
-  requireKnownFormat,
-  votersOf,
-} from '../formats/members.ts';
+import { type Directory, decodeDirectory, requireKnownFormat, votersOf } from '../formats/members.ts';
 import { defaultFormats, type EngineFormats } from '../formats/versions.ts';
 import { FastestQuorum, isBlockingFollower } from '../peers/fastest-quorum.ts';
 import type { Links } from '../peers/links.ts';
@@ -39,6 +32,7 @@ import { type CoreStart, Driver, type EngineTimings } from './driver.ts';
 import { ElectionHints } from './election-hints.ts';
 import type { KeptLog } from './recovery.ts';
 import { SnapshotReceiver, SnapshotSender } from './snapshot-transfer.ts';
+import { Successors } from './successors.ts';
 
 export interface ReplicaPorts<Result, Event> {
   applied(slice: AppliedSlice<Result, Event>): void;
@@ -88,8 +82,7 @@ export class Replica<Result, Event> {
   readonly #stamps: ClockStamps;
   readonly #compaction: Compaction;
   readonly #receiver: SnapshotReceiver;
-  /** When each connected member was last heard. */
-  readonly #lastReceivedMs = new Map<MemberId, number>();
+  readonly #successors: Successors;
   readonly sender: SnapshotSender;
 
   constructor(options: ReplicaOptions<Result, Event>, found: CoreStart) {
@@ -123,6 +116,12 @@ export class Replica<Result, Event> {
       driver: this.#driver,
       voters: () => votersOf(this.directory),
       campaign: () => this.#guard(() => this.#driver.campaign()),
+    });
+    this.#successors = new Successors({
+      ...options,
+      self: identity.incarnation,
+      peers: () => this.#driver.fullStatus().peers,
+      directory: () => this.directory,
     });
     this.sender = this.#makeSender();
     this.#receiver = this.#makeReceiver();
@@ -225,7 +224,7 @@ export class Replica<Result, Event> {
   /** Handles a message of a peer's core. Returns false if the peer may not send it. */
   receive(message: Message, from: PeerIdentity): boolean {
     if (message.from !== from.incarnation || message.to !== this.#options.identity.incarnation) return false;
-    this.#lastReceivedMs.set(from.incarnation, this.#options.clock.monotonicMs());
+    this.#successors.heard(from.incarnation);
     this.#hints.heard(from.incarnation);
     if (this.#hints.withholds(message)) return true;
     // Without disk space, treat the message as lost: the leader repeats it.
@@ -263,7 +262,7 @@ export class Replica<Result, Event> {
 
   /** Null if the member was not heard on its current link. */
   lastReceivedMs(member: MemberId): number | null {
-    return this.#lastReceivedMs.get(member) ?? null;
+    return this.#successors.lastReceivedMs(member);
   }
 
   readIndex(context: Uint8Array): void {
@@ -308,7 +307,7 @@ export class Replica<Result, Event> {
   }
 
   linkDown(member: MemberId): void {
-    this.#lastReceivedMs.delete(member);
+    this.#successors.linkDown(member);
     this.#quorum.reset();
     this.#driver.reportUnreachable(member);
     this.sender.linkDown(member);
@@ -317,30 +316,18 @@ export class Replica<Result, Event> {
 
   /** Transfers leadership to this voter, or (null) to the most up-to-date one. Returns the new leader, or null if there is none. */
   transferLeader(to: MemberId | null): MemberId | null {
-    return this.#transferTo(({ id }) => to === null || id === to);
+    return this.#transferTo(this.#successors.best(({ id }) => to === null || id === to));
   }
 
-  /** Transfers leadership to an accepted voter that was heard recently: writes stall while a voter that hangs is to take over. */
   transferToHealthy(mayLead: (member: MemberId) => boolean): void {
-    const { clock, activity } = this.#options;
-    const sinceMs = clock.monotonicMs() - activity.silenceMs;
-    this.#transferTo(
-      ({ id, state }) =>
-        mayLead(id) && state === 'replicate' && (this.lastReceivedMs(id) ?? sinceMs) > sinceMs,
-    );
+    this.#transferTo(this.#successors.bestHealthy(mayLead));
   }
 
-  #transferTo(isEligible: (peer: PeerStatus) => boolean): MemberId | null {
-    const { links, identity } = this.#options;
-    const successor = this.#driver
-      .fullStatus()
-      .peers.filter(({ id }) => isVoter(this.directory, id) && links.nodeOf(id) !== null)
-      .sort((a, b) => Number(b.recentActive) - Number(a.recentActive) || b.match - a.match)
-      .find((peer) => peer.id !== identity.incarnation && isEligible(peer));
-    if (successor === undefined) return null;
-    this.#driver.transferLeader(successor.id);
+  #transferTo(successor: MemberId | null): MemberId | null {
+    if (successor === null) return null;
+    this.#driver.transferLeader(successor);
     this.#outbox.flushAll();
-    return successor.id;
+    return successor;
   }
 
   /** Once resolved, nothing is written, applied or sent. */

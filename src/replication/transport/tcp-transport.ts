@@ -14,8 +14,8 @@ import type { Endpoint, Lane, PeerAddress, PeerIdentity, PeerTransport } from '.
 import type { FrameFault } from './framing.ts';
 import type { ConnectionLane, Hello } from './handshake.ts';
 import { KeyMismatch } from './key-mismatch.ts';
+import { LinkTable } from './link-table.ts';
 import { loopbackAlarms, PeerAddresses } from './peer-addresses.ts';
-import { type LinkListener, PeerLink } from './peer-link.ts';
 import { type PeerSocket, PeerSockets } from './peer-sockets.ts';
 import { describeRefusal, Refusals } from './refusals.ts';
 import {
@@ -35,15 +35,11 @@ const redialLastMs = 500;
 const lostLinkDelayMs = 50;
 /** Delay before the node with the higher number dials. */
 const higherDialDelayMs = 300;
-/** Two links that come up within this time were dialed from both sides at once. */
-const simultaneousMs = 1_000;
 const dialMs = 2_000;
 /** How long a refused connection may take to close. */
 const lingerMs = 100;
 /** Maximum number of connections that are not authenticated yet. */
 const maxUnauthenticated = 64;
-/** A link that is silent for this time may be dead, so a new disk of the same node may replace it. */
-const silentMs = 2_000;
 
 export interface TransportOptions {
   readonly cluster: string;
@@ -79,12 +75,7 @@ export function createTcpTransport(options: TransportOptions): TcpTransport {
 export class TcpTransport implements PeerTransport {
   readonly #options: TransportOptions;
   readonly #sockets: PeerSockets;
-  readonly #links = new Map<number, PeerLink>();
-  /** When each link came up, and when its last frame arrived. */
-  readonly #upMs = new Map<number, number>();
-  readonly #lastReceivedMs = new Map<number, number>();
-  /** Links with one lane so far, by node and direction. */
-  readonly #joining = new Map<string, PeerLink>();
+  readonly #links: LinkTable;
   readonly #peers = new PeerAddresses();
   /** Nodes that are dialed now or after a delay. */
   readonly #dialing = new Set<number>();
@@ -93,7 +84,6 @@ export class TcpTransport implements PeerTransport {
   readonly #keys: KeyMismatch;
   readonly #versions: SupportedVersions;
   readonly #refusals: Refusals;
-  readonly #faults: Record<FrameFault, number> = { length: 0, mac: 0 };
   #unauthenticated = 0;
   #addressAlarms: readonly string[] = [];
   #stopped = false;
@@ -106,6 +96,14 @@ export class TcpTransport implements PeerTransport {
     this.#refusals = new Refusals(options.logger);
     this.#keys = new KeyMismatch(options.onWrongKey);
     this.#versions = new SupportedVersions(options.versions ?? rangeOf(formats));
+    this.#links = new LinkTable({
+      node: options.node,
+      nowMs: () => performance.now(),
+      identityOf: (hello) => this.#versions.identityOf(hello),
+      onFrame: (from, lane, frame) => this.#onFrame(from, lane, frame),
+      onUp: (peer) => this.#linkUp(peer),
+      onDown: (peer) => this.#linkDown(peer),
+    });
     this.setPeers(options.peers);
     const { cluster, host, port, tls } = options;
     this.#sockets = new PeerSockets({
@@ -119,7 +117,7 @@ export class TcpTransport implements PeerTransport {
   }
 
   get counters(): TransportCounters {
-    return { refused: this.#refusals.counts, faults: this.#faults };
+    return { refused: this.#refusals.counts, faults: this.#links.faults };
   }
 
   onFrame(listener: (from: PeerIdentity, lane: Lane, frame: Uint8Array) => void): void {
@@ -141,9 +139,7 @@ export class TcpTransport implements PeerTransport {
 
   setOldestVersion(version: number): void {
     this.#versions.raiseOldest(version);
-    for (const link of [...this.#links.values()]) {
-      if ((link.peer.versions?.newest ?? version) < version) link.close({ flush: true });
-    }
+    this.#links.closeOlderThan(version);
   }
 
   alarms(): readonly string[] {
@@ -165,15 +161,14 @@ export class TcpTransport implements PeerTransport {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#timers.cancelAll();
-    for (const link of this.#links.values()) link.close({ flush: true });
-    for (const link of this.#joining.values()) link.close({ flush: false });
+    this.#links.closeAll();
     const closed = this.#sockets.close();
     this.#timers.later(200, () => this.#sockets.destroyAll());
     await closed;
   }
 
   send(node: number, lane: Lane, frame: Uint8Array): boolean {
-    return this.#links.get(node)?.send(lane, frame) ?? false;
+    return this.#links.send(node, lane, frame);
   }
 
   async openStream(node: number, request: Uint8Array): Promise<AsyncIterable<Uint8Array>> {
@@ -217,7 +212,7 @@ export class TcpTransport implements PeerTransport {
       serveStream(connection, from, this.#onStream, this.#timers.later).catch((error: unknown) => {
         this.#refusals.log(performance.now(), 'stream', error instanceof Error ? error.message : 'failed');
       });
-    } else if (this.#mayLink(peer)) this.#join(peer, peer.lane, 'in', connection);
+    } else if (this.#mayLink(peer)) this.#links.join(peer, peer.lane, 'in', connection);
     else {
       this.#refusals.count('no-place');
       connection.end();
@@ -226,67 +221,26 @@ export class TcpTransport implements PeerTransport {
   }
 
   #mayLink({ node, incarnation }: Hello): boolean {
-    const link = this.#links.get(node);
-    if (link !== undefined) {
-      const lastReceivedMs = this.#lastReceivedMs.get(node) ?? 0;
-      return link.peer.incarnation === incarnation || performance.now() - lastReceivedMs > silentMs;
-    }
-    return this.#peers.accepts(node, this.#links.keys());
+    const links = this.#links;
+    return links.has(node) ? links.mayReplace(node, incarnation) : this.#peers.accepts(node, links.nodes());
   }
 
-  /** Adds a lane to its link. A new link id means that the peer dialed again. */
-  #join(peer: Hello, lane: Lane, direction: 'in' | 'out', connection: SecureConnection): void {
-    const key = `${direction} ${peer.node}`;
-    let link = this.#joining.get(key);
-    if (link === undefined || link.id !== peer.link || link.peer.incarnation !== peer.incarnation) {
-      link?.close({ flush: false });
-      const lowerDialed = (direction === 'out') === this.#options.node < peer.node;
-      link = new PeerLink(this.#versions.identityOf(peer), peer.link, lowerDialed, this.#listener);
-      this.#joining.set(key, link);
-    }
-    link.join(lane, connection);
-    if (link.up) this.#joining.delete(key);
+  #linkUp(peer: PeerIdentity): void {
+    this.#keys.confirm();
+    this.#versions.setCompatible(peer.node);
+    this.#onLink(peer, true);
   }
 
-  /** Whether both nodes dialed at once and prefer the existing link. */
-  #isRedundant({ peer, isPreferred }: PeerLink): boolean {
-    const existing = this.#links.get(peer.node);
-    if (existing?.peer.incarnation !== peer.incarnation || isPreferred || !existing.isPreferred) return false;
-    return performance.now() - (this.#upMs.get(peer.node) ?? 0) < simultaneousMs;
+  #linkDown(peer: PeerIdentity): void {
+    this.#onLink(peer, false);
+    this.#timers.later(lostLinkDelayMs, () => this.#keepDialing(peer.node, 0));
   }
-
-  readonly #listener: LinkListener = {
-    frame: (from, lane, frame) => {
-      this.#lastReceivedMs.set(from.node, performance.now());
-      this.#onFrame(from, lane, frame);
-    },
-    up: (link) => {
-      const { node } = link.peer;
-      if (this.#isRedundant(link)) return link.close({ flush: false });
-      this.#upMs.set(node, performance.now());
-      this.#lastReceivedMs.set(node, performance.now());
-      this.#keys.confirm();
-      this.#versions.setCompatible(node);
-      this.#links.get(node)?.close({ flush: false });
-      this.#links.set(node, link);
-      this.#onLink(link.peer, true);
-    },
-    down: (link, fault) => {
-      const { node } = link.peer;
-      if (fault !== null) this.#faults[fault] += 1;
-      if (this.#links.get(node) !== link) return;
-      this.#links.delete(node);
-      this.#lastReceivedMs.delete(node);
-      this.#onLink(link.peer, false);
-      this.#timers.later(lostLinkDelayMs, () => this.#keepDialing(node, 0));
-    },
-  };
 
   // ---- dialing
 
   /** Dials until there is a link from either side. */
   #keepDialing(node: number, failures: number): void {
-    const isWanted = this.#peers.has(node) && this.#links.get(node) === undefined;
+    const isWanted = this.#peers.has(node) && !this.#links.has(node);
     if (this.#stopped || !isWanted || this.#dialing.has(node)) return;
     const maxDelayMs = Math.min(redialLastMs, redialFirstMs * 2 ** failures);
     const delayMs = failures === 0 ? 0 : maxDelayMs * (0.5 + this.#options.random.fraction() / 2);
@@ -301,20 +255,19 @@ export class TcpTransport implements PeerTransport {
   }
 
   async #tryLink(node: number): Promise<void> {
-    if (this.#links.get(node) !== undefined) return;
+    if (this.#links.has(node)) return;
     const id = newLinkId();
     const lanes: SecureConnection[] = [];
     try {
       for (const lane of ['control', 'bulk'] as const) {
         const connection = await this.#dial(node, lane, id);
         lanes.push(connection);
-        this.#join({ ...connection.peer, link: id }, lane, 'out', connection);
+        this.#links.join({ ...connection.peer, link: id }, lane, 'out', connection);
       }
       if (lanes.some((lane) => lane.closed)) throw new HandshakeError('closed', node);
     } catch (error) {
       for (const lane of lanes) lane.destroy();
-      this.#joining.get(`out ${node}`)?.close({ flush: false });
-      this.#joining.delete(`out ${node}`);
+      this.#links.abandonDialed(node);
       this.#handleFailure(error, false);
     }
   }
