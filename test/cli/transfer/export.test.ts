@@ -1,8 +1,9 @@
 /** Export followed by import yields the same state, whatever the account ids. */
 import t from 'tap';
+import { Exporter } from '../../../src/gateway/transfer/exporter.ts';
 import type { ExportLine } from '../../../src/gateway/transfer/file-exporter.ts';
 import { said, textTo, World } from '../../chat/support/world.ts';
-import { exported, importInto } from '../../harness/transfer.ts';
+import { exported, importInto, storeOf } from '../../harness/transfer.ts';
 
 /** Contains every kind of exported record, with two deleted accounts. */
 function populatedWorld(): World {
@@ -98,6 +99,28 @@ t.test('export: contains the current text of edited messages and no deleted mess
     said(world.raw({ kind: 'edit-message', message: second, text: 'x' }, second.from)),
     'UNKNOWN_MESSAGE',
   );
+});
+
+t.test('export: amendments and replies that come while it is written are not part of it', async (t) => {
+  const world = populatedWorld();
+  const [message] = world.history(world.machine.groupByName('open')?.id ?? '');
+  if (message === undefined) throw new Error('a message');
+  const reply = () =>
+    said(
+      world.raw(
+        { ...textTo('#open', 'more'), replyTo: 1, thread: { rootAuthor: message.from, mentioned: [] } },
+        message.from,
+      ),
+    );
+  t.equal(reply(), 'sent');
+  const before = await exported(world);
+  const writing = new Exporter(world.machine, storeOf(world), null).lines();
+  reply();
+  world.raw({ kind: 'react', message, reaction: '🎉', present: true }, message.from);
+  const lines: ExportLine[] = [];
+  for await (const line of writing) lines.push(line);
+  t.strictSame(lines, before);
+  t.match(JSON.stringify(await exported(world)), /🎉/);
 });
 
 t.test(
