@@ -256,6 +256,10 @@ export class ChatMachine implements ChatView {
     return this.#tables.conversations.byId(id);
   }
 
+  conversationIds(): Iterable<ConversationId> {
+    return this.#tables.conversations.ids();
+  }
+
   conversationsOf(account: AccountId): readonly ConversationView[] {
     const { conversations } = this.#tables;
     const own = conversations.of(account);
@@ -274,12 +278,12 @@ export class ChatMachine implements ChatView {
     return this.#tables.retention.get(conversation);
   }
 
-  *retentionDue(defaultMs: number | null, clusterMs: number): Iterable<ConversationId> {
+  isRetentionDue(id: ConversationId, defaultMs: number | null, clusterMs: number): boolean {
     const { conversations, amendments, retention } = this.#tables;
-    for (const { id, lastSequence: sequence } of conversations.all()) {
-      const position = { sequence, revision: amendments.headOf(id)?.lastRevision ?? 0 };
-      if (retention.isDue(id, position, defaultMs, clusterMs)) yield id;
-    }
+    const conversation = defaultMs === null && !retention.has(id) ? undefined : conversations.byId(id);
+    if (conversation === undefined) return false;
+    const revision = amendments.headOf(id)?.lastRevision ?? 0;
+    return retention.isDue(id, { sequence: conversation.lastSequence, revision }, defaultMs, clusterMs);
   }
 
   frozenHistory(): FrozenHistory {

@@ -4,17 +4,16 @@
  */
 
 import type { Clock, Timer } from '../base/clock.ts';
+import { inSlices } from '../base/slices.ts';
 import type { ConversationId } from '../chat/vocabulary/types.ts';
 import type { ChatView } from '../chat/vocabulary/view.ts';
 import type { ProposeOwn } from './requests/replies.ts';
 
 export const checkMs = 60_000;
-/** Bounds the list of due conversations, which is read again after each batch. */
-const batchConversations = 64;
 
 export interface RetentionSchedulerOptions {
   readonly clock: Clock;
-  readonly view: Pick<ChatView, 'retentionDue'>;
+  readonly view: Pick<ChatView, 'conversationIds' | 'isRetentionDue'>;
   readonly clusterClock: { nowMs(): number };
   readonly leads: () => boolean;
   /** Default retention; null: messages are kept forever unless a group sets its own. */
@@ -46,26 +45,20 @@ export class RetentionScheduler {
 
   /** Never rejects: a conversation whose command is refused stays due. */
   async #removeExpired(): Promise<void> {
-    for (let due = this.#due(); due.length > 0; due = this.#due()) {
-      for (const conversation of due) if (!(await this.#retain(conversation))) return;
+    const { view, clock, clusterClock, leads, defaultMs } = this.#options;
+    for await (const conversations of inSlices(view.conversationIds(), clock)) {
+      if (this.#stopped || !leads()) return;
+      const nowMs = Math.floor(clusterClock.nowMs());
+      for (const id of conversations) {
+        while (view.isRetentionDue(id, defaultMs, nowMs)) if (!(await this.#retain(id))) return;
+      }
     }
-  }
-
-  #due(): readonly ConversationId[] {
-    const { view, clusterClock, leads, defaultMs } = this.#options;
-    if (this.#stopped || !leads()) return [];
-    const due: ConversationId[] = [];
-    for (const conversation of view.retentionDue(defaultMs, Math.floor(clusterClock.nowMs()))) {
-      due.push(conversation);
-      if (due.length === batchConversations) break;
-    }
-    return due;
   }
 
   /** False to stop until the next check: without a leader, or without disk space. */
   async #retain(conversation: ConversationId): Promise<boolean> {
-    const { defaultMs, proposeOwn } = this.#options;
+    const { defaultMs, leads, proposeOwn } = this.#options;
     const outcome = await proposeOwn({ kind: 'retain', conversation, defaultMs });
-    return outcome.kind === 'applied' && !this.#stopped;
+    return outcome.kind === 'applied' && !this.#stopped && leads();
   }
 }

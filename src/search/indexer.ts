@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../base/clock.ts';
-import { KIB } from '../base/limits.ts';
 import type { Logger } from '../base/logger.ts';
+import { inSlices } from '../base/slices.ts';
 import { decodeAmendment } from '../chat/codecs/amendment-codec.ts';
 import { decodeMessage } from '../chat/codecs/message-codec.ts';
 import { amendmentStream } from '../chat/conversations/amendments.ts';
@@ -8,6 +8,8 @@ import type { ChatEvent, ConversationId, Message } from '../chat/vocabulary/type
 import type { ChatView, ConversationView } from '../chat/vocabulary/view.ts';
 import { presentForms } from '../delivery/present-form.ts';
 import type { StateStore } from '../store/state-store.ts';
+import { Backlog } from './backlog.ts';
+import { Batch, batchMessages } from './batch.ts';
 import type { IndexBatch, IndexProgress, SearchDocument, SearchIndex } from './ports.ts';
 import { RecentMessages } from './recent-messages.ts';
 import { fileScope, scopesOf, senderScope } from './scopes.ts';
@@ -22,8 +24,6 @@ export interface IndexerOptions {
   readonly hasFreeSpace: () => boolean;
 }
 
-const batchMessages = 256;
-const batchBytes = 256 * KIB;
 /** Pause after a full transaction. */
 const pauseMs = 100;
 /** Pause after any other, since each syncs the disk of the log; also while more messages a second arrive, to leave the CPU to the chat. */
@@ -46,8 +46,10 @@ export class Indexer {
   readonly #options: IndexerOptions;
   /** How far each conversation is indexed; null until that is known, and after a failure. */
   #progressById: Map<ConversationId, IndexProgress> | null = null;
-  /** Conversations with changes that may be missing in the index. Those that somebody searches are urgent. */
-  readonly #behind = new Set<ConversationId>();
+  /** The progress is being compared with the state. */
+  #isLooking = false;
+  readonly #behind = new Backlog();
+  /** Conversations that somebody searches. */
   readonly #urgent = new Set<ConversationId>();
   readonly #gone = new Set<ConversationId>();
   readonly #waiters = new Set<Waiter>();
@@ -69,9 +71,8 @@ export class Indexer {
   start(): void {
     this.#timer = this.#options.clock.after(startDelayMs, () => {
       this.#timer = null;
-      const [first] = conversationsIn(this.#options.view);
-      if (first === undefined) this.start();
-      else this.#schedule(0);
+      if (hasMessages(this.#options.view)) this.#schedule(0);
+      else this.start();
     });
   }
 
@@ -85,29 +86,21 @@ export class Indexer {
 
   /** Number of messages and amendments that are missing in the index; null while unknown. */
   get missing(): number | null {
-    const progressById = this.#progressById;
-    if (progressById === null) return null;
-    let missing = 0;
-    for (const id of new Set([...this.#behind, ...this.#urgent])) {
-      const progress = progressById.get(id) ?? notIndexed;
-      const last = this.#lastOf(id) ?? notIndexed;
-      missing +=
-        Math.max(0, last.sequence - progress.sequence) + Math.max(0, last.revision - progress.revision);
-    }
-    return missing;
+    return this.#progressById === null ? null : this.#behind.total;
   }
 
   applied(events: readonly ChatEvent[]): void {
+    const isTracking = this.#progressById !== null || this.#isLooking;
     for (const event of events) {
       if (event.kind === 'message') {
         this.#arrived += 1;
-        if (this.#progressById === null) continue;
-        this.#behind.add(event.message.conversation);
+        if (!isTracking) continue;
+        this.#behind.add(event.message.conversation, 1);
         this.#recent.add(event.message);
       } else if (event.kind === 'amended') {
-        if (this.#progressById !== null) this.#behind.add(event.amendment.conversation);
+        if (isTracking) this.#behind.add(event.amendment.conversation, 1);
       } else if (event.kind === 'trimmed') {
-        if (this.#progressById !== null) this.#behind.add(event.conversation);
+        if (isTracking) this.#behind.add(event.conversation, 0);
       } else if (event.kind === 'group-deleted') {
         this.#gone.add(event.group);
       }
@@ -117,7 +110,9 @@ export class Indexer {
 
   /** The state was replaced without events. */
   reset(): void {
+    if (this.#progressById !== null) this.#schedule(longPauseMs);
     this.#progressById = null;
+    this.#isLooking = false;
   }
 
   /** Resolves with true once the index has all current messages of these conversations, or with false after `waitMs`. */
@@ -164,7 +159,8 @@ export class Indexer {
         this.#running = null;
         if (this.#failures > 0) this.#schedule(Math.min(maxRetryMs, retryMs * 2 ** (this.#failures - 1)));
         else if (this.#urgent.size > 0 && hasWritten) this.#schedule(0);
-        else if (this.#urgent.size + this.#behind.size + this.#gone.size > 0) this.#schedule(this.#pauseMs());
+        else if (this.#progressById === null || this.#urgent.size + this.#behind.size + this.#gone.size > 0)
+          this.#schedule(this.#pauseMs());
       });
     });
   }
@@ -181,19 +177,22 @@ export class Indexer {
     let hasWritten = false;
     try {
       if (!this.#options.hasFreeSpace()) throw new Error('the disk is low on space');
-      this.#progressById ??= await this.#look();
-      const batch = await this.#gather(this.#progressById);
+      const progressById = this.#progressById ?? (await this.#look());
+      const batch = await this.#gather(progressById);
       if (batch !== null) {
         await this.#options.index.write(batch);
-        for (const id of batch.gone) this.#progressById.delete(id);
-        for (const [id, progress] of batch.progressById) this.#progressById.set(id, progress);
+        for (const id of batch.gone) progressById.delete(id);
+        for (const [id, progress] of batch.progressById) {
+          progressById.set(id, progress);
+          this.#behind.set(id, missingOf(progress, this.#lastOf(id)));
+        }
         hasWritten = true;
       }
       this.#failures = 0;
       this.#arrived = 0;
       this.#countedMs = this.#options.clock.monotonicMs();
     } catch (error) {
-      this.#progressById = null;
+      this.reset();
       this.#failures += 1;
       const cause = error instanceof Error ? error.message : String(error);
       this.#options.logger.warn({ cause }, 'the search index falls behind');
@@ -204,18 +203,31 @@ export class Indexer {
 
   /** Reads the progress from the index, and compares it with the state. */
   async #look(): Promise<Map<ConversationId, IndexProgress>> {
-    const { view, index } = this.#options;
-    const progressById = new Map(await index.readProgress());
-    for (const [id, progress] of progressById) {
-      const last = this.#lastOf(id);
-      // The index has more than the state, so it belongs to another history.
-      if (last === undefined || progress.sequence > last.sequence || progress.revision > last.revision)
-        this.#gone.add(id);
+    const { view, index, clock } = this.#options;
+    const stored = await index.readProgress();
+    const progressById = new Map<ConversationId, IndexProgress>();
+    this.#behind.clear();
+    this.#isLooking = true;
+    for await (const slice of inSlices(stored, clock)) {
+      for (const [id, progress] of slice) {
+        progressById.set(id, progress);
+        const last = this.#lastOf(id);
+        // The index has more than the state, so it belongs to another history.
+        if (last === undefined || progress.sequence > last.sequence || progress.revision > last.revision)
+          this.#gone.add(id);
+      }
     }
-    for (const { id } of conversationsIn(view)) {
-      if (this.#gone.has(id) || isBehind(progressById.get(id), this.#lastOf(id) ?? notIndexed))
-        this.#behind.add(id);
+    for await (const slice of inSlices(view.conversationIds(), clock)) {
+      for (const id of slice) {
+        const progress = this.#gone.has(id) ? undefined : progressById.get(id);
+        const last = this.#lastOf(id);
+        if (isBehind(progress, last ?? notIndexed)) this.#behind.set(id, missingOf(progress, last));
+      }
     }
+    // The state was replaced meanwhile.
+    if (!this.#isLooking) return await this.#look();
+    this.#isLooking = false;
+    this.#progressById = progressById;
     return progressById;
   }
 
@@ -306,46 +318,6 @@ export class Indexer {
   }
 }
 
-/** The content of one transaction. */
-class Batch {
-  readonly progressById = new Map<ConversationId, IndexProgress>();
-  readonly recent: RecentMessages;
-  readonly #gone: readonly ConversationId[];
-  readonly #documents: SearchDocument[] = [];
-  readonly #removed: number[] = [];
-  #bytes = 0;
-
-  constructor(gone: readonly ConversationId[], recent: RecentMessages) {
-    this.#gone = gone;
-    this.recent = recent;
-  }
-
-  /** How many messages still fit. */
-  get remaining(): number {
-    return this.#bytes >= batchBytes
-      ? 0
-      : Math.max(0, batchMessages - this.#documents.length - this.#removed.length);
-  }
-
-  get isEmpty(): boolean {
-    return this.progressById.size + this.#gone.length === 0;
-  }
-
-  add(document: SearchDocument): void {
-    this.#documents.push(document);
-    this.#bytes += document.text.length;
-  }
-
-  remove(id: number): void {
-    this.#removed.push(id);
-  }
-
-  take(): IndexBatch {
-    const progressById = [...this.progressById];
-    return { documents: this.#documents, progressById, gone: this.#gone, removed: this.#removed };
-  }
-}
-
 const notIndexed: IndexProgress = { first: 1, sequence: 0, revision: 0 };
 
 function isBehind(progress: IndexProgress | undefined, last: IndexProgress): boolean {
@@ -353,20 +325,19 @@ function isBehind(progress: IndexProgress | undefined, last: IndexProgress): boo
   return first < last.first || sequence < last.sequence || revision < last.revision;
 }
 
+/** Messages and amendments. */
+function missingOf(progress = notIndexed, last = notIndexed): number {
+  return Math.max(0, last.sequence - progress.sequence) + Math.max(0, last.revision - progress.revision);
+}
+
+function hasMessages(view: ChatView): boolean {
+  for (const id of view.conversationIds()) if ((view.conversation(id)?.lastSequence ?? 0) > 0) return true;
+  return false;
+}
+
 function documentOf(message: Message): SearchDocument {
   const { index: id, conversation, sequence, from, body, sentMs } = message;
   const text = body.kind === 'text' ? body.text : body.file.name;
   const scopes = [...scopesOf(conversation), senderScope(from), ...(body.kind === 'file' ? [fileScope] : [])];
   return { id, conversation, sequence, sentMs, text, scopes };
-}
-
-function* conversationsIn(view: ChatView): Iterable<ConversationView> {
-  const seen = new Set<ConversationId>();
-  for (const { id } of view.accounts()) {
-    for (const conversation of view.conversationsOf(id)) {
-      if (seen.has(conversation.id)) continue;
-      seen.add(conversation.id);
-      yield conversation;
-    }
-  }
 }

@@ -1,17 +1,18 @@
 /** Retention: how nodes expire old messages, and what readers see afterwards. */
 
 import t from 'tap';
+import { sliceItems } from '../../src/base/slices.ts';
 import { decodeProposal } from '../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../src/chat/commands/registry.ts';
 import { Outbox } from '../../src/delivery/outbox.ts';
 import type { AmendmentPush, Push } from '../../src/delivery/ports.ts';
 import { HistoryReader } from '../../src/gateway/reads/history.ts';
 import { checkMs, RetentionScheduler } from '../../src/gateway/retention-scheduler.ts';
-import { textOf } from '../chat/support/world.ts';
+import { retentionDue, textOf } from '../chat/support/world.ts';
 import { group, World } from '../delivery/support/outbox-world.ts';
 import { startNodes } from '../harness/gateway.ts';
 import { NativeClient } from '../harness/native-client.ts';
-import { settle } from '../harness/virtual-clock.ts';
+import { settle, VirtualClock } from '../harness/virtual-clock.ts';
 
 const ageMs = 100_000;
 
@@ -153,13 +154,41 @@ t.test('retention: only the leader proposes due commands, until none are due', a
   await settle();
   t.equal(world.engine.machine.conversation(id)?.firstSequence, 11);
   t.ok(proposed.every((command) => command.kind === 'retain'));
-  t.same([...world.engine.machine.retentionDue(ageMs, world.engine.machine.clusterMs)], []);
+  t.same(retentionDue(world.engine.machine, ageMs, world.engine.machine.clusterMs), []);
   scheduler.stop();
   const before = proposed.length;
   world.send(1, 3, 'more');
   world.apply();
   await world.clock.advance(2 * checkMs);
   t.equal(proposed.length, before);
+});
+
+t.test('retention: many conversations are checked once each, over several turns', async (t) => {
+  const clock = new VirtualClock();
+  const ids = Array.from({ length: 3 * sliceItems }, (_, at) => `g:${at}`);
+  const due = new Set(ids);
+  let [checks, pauses] = [0, 0];
+  const scheduler = new RetentionScheduler({
+    clock: {
+      monotonicMs: () => 0,
+      wallMs: () => 0,
+      after: (delayMs, action) => {
+        if (delayMs === 0) pauses++;
+        return clock.after(delayMs, action);
+      },
+    },
+    view: { conversationIds: () => ids, isRetentionDue: (id) => ++checks > 0 && due.has(id) },
+    clusterClock: { nowMs: () => 0 },
+    leads: () => true,
+    defaultMs: ageMs,
+    proposeOwn: async (command) => {
+      if (command.kind === 'retain') due.delete(command.conversation);
+      return { kind: 'applied', index: 1, result: { ok: true, receipt: { kind: 'cursors-advanced' } } };
+    },
+  });
+  await clock.advance(checkMs + 10);
+  scheduler.stop();
+  t.strictSame({ due: due.size, checks, pauses }, { due: 0, checks: 2 * ids.length, pauses: 3 });
 });
 
 t.test('retention: the owner of a group sets its retention, and the list of groups shows it', async (t) => {

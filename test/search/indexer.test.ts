@@ -80,6 +80,20 @@ t.test('indexer: a search request makes it index all earlier messages at once', 
   await index.stop();
 });
 
+t.test('indexer: goes on without a search after the state was replaced', async (t) => {
+  const index = new LocalIndex(temporaryPath(t));
+  const clock = new VirtualClock();
+  const indexer = makeIndexer(index, clock);
+  await advanceUntil(clock, () => indexer.missing === 0);
+  await clock.advance(10_000);
+  indexer.reset();
+  await ann.change({ op: 'send', to: 'bob', text: 'installed' });
+  await advanceUntil(clock, () => indexer.missing === 0);
+  t.equal((await index.find(question('installed', annScopes))).length, 1);
+  await indexer.stop();
+  await index.stop();
+});
+
 t.test('indexer: writes a steady chat in one transaction a second', async (t) => {
   const index = new LocalIndex(temporaryPath(t));
   const clock = new VirtualClock();
@@ -215,7 +229,7 @@ t.test('indexer: removes expired messages and keeps the others', async (t) => {
   const group = String(Object(value).conversation);
   const ageMs = 1_000_000;
   const retain = async (): Promise<void> => {
-    while ([...view.retentionDue(ageMs, view.clusterMs)].includes(group)) {
+    while (view.isRetentionDue(group, ageMs, view.clusterMs)) {
       const command = { kind: 'retain', conversation: group, defaultMs: ageMs } as const;
       await engine.propose(encodeProposal({ numbering: null, actor: null, command }));
     }

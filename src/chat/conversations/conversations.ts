@@ -45,10 +45,10 @@ export class Conversations {
   }
 
   /** Unordered. */
-  *all(): Iterable<Conversation> {
-    yield this.#lobby;
-    yield* this.#direct.values();
-    yield* this.#groups.all();
+  *ids(): Iterable<ConversationId> {
+    yield lobbyId;
+    yield* this.#direct.keys();
+    for (const { id } of this.#groups.all()) yield id;
   }
 
   /** Unordered, without the lobby. */

@@ -75,6 +75,8 @@ export interface ChatView {
   /** Whether the answer to the account's request with that key is stored. A retry gets it. */
   hasKeyedAnswer(account: AccountId, key: string): boolean;
   conversation(id: ConversationId): ConversationView | undefined;
+  /** Unordered. May be read over several turns; then it may also yield conversations that no longer exist. */
+  conversationIds(): Iterable<ConversationId>;
   /** Unordered; includes the lobby once it has messages. */
   conversationsOf(account: AccountId): readonly ConversationView[];
   directConversation(a: AccountId, b: AccountId): ConversationId;
@@ -84,8 +86,8 @@ export interface ChatView {
   amended(conversation: ConversationId, sequence: number): AmendedMessage | undefined;
   /** Undefined if nothing was set or recorded. */
   retentionOf(conversation: ConversationId): RetentionData | undefined;
-  /** Conversations for which `retain` would change something. */
-  retentionDue(defaultMs: number | null, clusterMs: number): Iterable<ConversationId>;
+  /** Whether `retain` would change something. */
+  isRetentionDue(conversation: ConversationId, defaultMs: number | null, clusterMs: number): boolean;
   frozenHistory(): FrozenHistory;
   groupByName(name: string): GroupView | undefined;
   /** The same, without groups that are hidden from the account. */

@@ -2,7 +2,7 @@ import t from 'tap';
 import { deletionsPerEntry } from '../../../src/chat/commands/messages/retain.ts';
 import { amendmentStream } from '../../../src/chat/conversations/amendments.ts';
 import type { AccountId } from '../../../src/chat/vocabulary/types.ts';
-import { said, textTo, World } from '../support/world.ts';
+import { retentionDue, said, textTo, World } from '../support/world.ts';
 
 const dayMs = 24 * 3_600_000;
 
@@ -16,9 +16,8 @@ function team() {
   const say = (count: number, by: AccountId = ann): void => {
     for (let at = 0; at < count; at++) world.raw(textTo('#team', 'text'), by);
   };
-  const due = (defaultMs: number | null): readonly string[] => [
-    ...world.machine.retentionDue(defaultMs, world.clusterMs),
-  ];
+  const due = (defaultMs: number | null): readonly string[] =>
+    retentionDue(world.machine, defaultMs, world.clusterMs);
   /** Repeats the command until nothing is due, like the leader. */
   const retain = (defaultMs: number | null): number => {
     let steps = 0;

@@ -116,6 +116,10 @@ export async function* inKeyOrder(
 }
 
 /** A text message that is no reply and requests no receipt. */
+export function retentionDue(view: ChatMachine, defaultMs: number | null, clusterMs: number): string[] {
+  return [...view.conversationIds()].filter((id) => view.isRetentionDue(id, defaultMs, clusterMs));
+}
+
 export function textTo(to: string, content: string): Extract<Command, { kind: 'send' }> {
   return { kind: 'send', to, body: { kind: 'text', text: content }, replyTo: null, wantsReceipt: false };
 }

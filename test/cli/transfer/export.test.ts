@@ -2,7 +2,7 @@
 import t from 'tap';
 import { Exporter } from '../../../src/gateway/transfer/exporter.ts';
 import type { ExportLine } from '../../../src/gateway/transfer/file-exporter.ts';
-import { said, textTo, World } from '../../chat/support/world.ts';
+import { retentionDue, said, textTo, World } from '../../chat/support/world.ts';
 import { exported, importInto, storeOf } from '../../harness/transfer.ts';
 
 /** Contains every kind of exported record, with two deleted accounts. */
@@ -131,7 +131,7 @@ t.test(
     const dayMs = 24 * 3_600_000;
     world.raw({ kind: 'set-group-retention', name: 'open', ageMs: 0 }, owner);
     const retain = (): void => {
-      for (const conversation of [...world.machine.retentionDue(dayMs, world.clusterMs)]) {
+      for (const conversation of retentionDue(world.machine, dayMs, world.clusterMs)) {
         world.raw({ kind: 'retain', conversation, defaultMs: dayMs });
       }
     };
