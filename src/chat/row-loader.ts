@@ -3,7 +3,7 @@ import { CodedError } from '../base/errors.ts';
 import { PackedMap } from '../base/packed-map.ts';
 import { devicesRow, profileRow } from './accounts/profiles.ts';
 import { pushCursorRow, pushSubscriptionRow } from './accounts/push-subscriptions.ts';
-import { lobbyId } from './conversations/conversation.ts';
+import { lobbyId, storedConversation } from './conversations/conversation.ts';
 import { importTicketRow, originRow } from './conversations/imports.ts';
 import { preferencesRow } from './conversations/preferences.ts';
 import {
@@ -32,7 +32,6 @@ import {
 } from './rows/conversation-rows.ts';
 import { fileReferenceRow, uploadLeaseRow } from './rows/file-rows.ts';
 import {
-  decodeConversation,
   decodeCounter,
   decodeGroup,
   decodeMembership,
@@ -47,7 +46,7 @@ const kinds = {
     prefix: rowPrefix.account,
     decode: (id: string, value: Uint8Array) => decodeAccount(Number(id), value),
   },
-  conversations: { prefix: rowPrefix.conversation, decode: decodeConversation },
+  conversations: { prefix: rowPrefix.conversation, decode: storedConversation },
   groups: { prefix: rowPrefix.group, decode: decodeGroup },
   members: { prefix: rowPrefix.member, decode: decodeMembership },
   counters: {

@@ -46,7 +46,11 @@ export class Generation {
   async *rowPages(): AsyncGenerator<RowPage, void, undefined> {
     const verified = this.#verifiedPages;
     this.#verifiedPages = null;
-    if (verified !== null) return yield* verified;
+    if (verified !== null) {
+      // Frees each page when it is read.
+      for (let page = verified.shift(); page !== undefined; page = verified.shift()) yield page;
+      return;
+    }
     const release = this.hold();
     const snapshot = this.database.snapshot();
     const found = new RunningDigest();

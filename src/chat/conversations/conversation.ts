@@ -4,6 +4,7 @@ import { foldName } from '../names/names.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import {
   type ConversationData,
+  decodeConversation,
   encodeConversation,
   encodeGroup,
   encodeMembership,
@@ -321,3 +322,9 @@ export class Lobby extends LargeConversation implements LobbyView, ConversationD
 }
 
 export type Conversation = DirectConversation | Group | Lobby;
+
+/** Makes the conversation at once: the decoded data of all of them would double the memory of a start. Null if the row cannot be read. */
+export function storedConversation(id: ConversationId, value: Uint8Array): DirectConversation | Lobby | null {
+  const data = decodeConversation(id, value);
+  return data && (id === lobbyId ? new Lobby(data) : new DirectConversation(data));
+}

@@ -1,6 +1,6 @@
 /** All conversations, by id and by member. */
 import type { ChangeSet, Row } from '../rows/changes.ts';
-import type { ConversationData, GroupData, MemberData } from '../rows/row-codec.ts';
+import type { GroupData, MemberData } from '../rows/row-codec.ts';
 import type { EntryMetadata } from '../vocabulary/entry-metadata.ts';
 import type { AccountId, ConversationId, MembershipData, Message } from '../vocabulary/types.ts';
 import { type Conversation, DirectConversation, Group, Lobby, lobbyId } from './conversation.ts';
@@ -205,13 +205,13 @@ export class Conversations {
   }
 
   restore(
-    conversations: readonly ConversationData[],
+    conversations: readonly (DirectConversation | Lobby)[],
     groups: readonly GroupData[],
     members: readonly MemberData[],
   ): void {
-    for (const data of conversations) {
-      if (data.id === lobbyId) this.#lobby = new Lobby(data);
-      else this.#insertDirect(new DirectConversation(data));
+    for (const conversation of conversations) {
+      if (conversation.kind === 'lobby') this.#lobby = conversation;
+      else this.#insertDirect(conversation);
     }
     for (const data of groups) this.#groups.add(new Group(data));
     const inOrder = [...members].sort((a, b) => a.joinedIndex - b.joinedIndex || a.account - b.account);
