@@ -43,7 +43,7 @@ export class PackedRows<Data> {
   }
 }
 
-/** A table for rows whose number grows with the history. They take a tenth of the memory that they would as objects. */
+/** A table for rows whose number grows with the history. They take a fraction of the memory that they would as objects. */
 export class PackedTable<Data> extends PackedRows<Data> {
   readonly #changes: ChangeSet;
 
