@@ -57,7 +57,8 @@ export class PackedTable<Data> extends PackedRows<Data> {
     const id = this.type.idOf(data);
     const value = this.type.encode(data);
     this.packed.set(id, value);
-    this.last = { id, data };
+    // Not `data`: what a read returns must not depend on the reads before it, which differ between nodes.
+    this.last = null;
     this.#changes.put(this.#rowOf(id, value));
   }
 
