@@ -325,7 +325,7 @@ function isBehind(progress: IndexProgress | undefined, last: IndexProgress): boo
   return first < last.first || sequence < last.sequence || revision < last.revision;
 }
 
-/** Messages and amendments. */
+/** Number of messages and amendments between the two positions. */
 function missingOf(progress = notIndexed, last = notIndexed): number {
   return Math.max(0, last.sequence - progress.sequence) + Math.max(0, last.revision - progress.revision);
 }

@@ -62,7 +62,7 @@ export class Amendments {
     return amendedIn(this.#messages, { conversation, sequence });
   }
 
-  /** Like `of`, for the state as it is now. */
+  /** Returns a version of `of` that later changes do not affect. */
   frozen(): Amendments['of'] {
     const messages = this.#messages.copy();
     return (conversation, sequence) => amendedIn(messages, { conversation, sequence });

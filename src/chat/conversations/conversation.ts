@@ -323,7 +323,7 @@ export class Lobby extends LargeConversation implements LobbyView, ConversationD
 
 export type Conversation = DirectConversation | Group | Lobby;
 
-/** Makes the conversation at once: the decoded data of all of them would double the memory of a start. Null if the row cannot be read. */
+/** Decodes a row straight into its conversation, so that a start does not hold all of them twice. Null if the row cannot be read. */
 export function storedConversation(id: ConversationId, value: Uint8Array): DirectConversation | Lobby | null {
   const data = decodeConversation(id, value);
   return data && (id === lobbyId ? new Lobby(data) : new DirectConversation(data));

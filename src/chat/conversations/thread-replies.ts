@@ -7,6 +7,7 @@ const writer = new ByteWriter();
 
 /** Which messages are replies in a thread. Derived from the rows of the threads. */
 export class ThreadReplies {
+  /** Each value is the version byte that `ByteWriter` requires, then the root. */
   readonly #roots = new PackedMap();
 
   rootOf(conversation: ConversationId, sequence: number): number | undefined {
@@ -15,6 +16,7 @@ export class ThreadReplies {
   }
 
   countAfter(conversation: ConversationId, sequence: number): number {
+    // `~` sorts after the letter of every key.
     return this.#roots.count(keyOf(conversation, sequence + 1), `${conversation}/~`);
   }
 

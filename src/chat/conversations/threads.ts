@@ -32,7 +32,7 @@ export class Threads implements ThreadsView {
     return this.#replies.countAfter(conversation, sequence);
   }
 
-  /** Returns a function for the threads of a conversation as they are now, by root. */
+  /** Returns a function that lists the threads of a conversation, sorted by root. Later changes do not affect it. */
   frozen(): (conversation: ConversationId) => readonly Thread[] {
     const threads = this.#threads.copy();
     return (conversation) => [...threads.values(`${conversation}/`)].sort((a, b) => a.root - b.root);

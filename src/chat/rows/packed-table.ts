@@ -3,11 +3,11 @@ import { PackedMap } from '../../base/packed-map.ts';
 import type { ChangeSet, Row } from './changes.ts';
 import type { RowType } from './table.ts';
 
-/** Rows that are kept encoded, by id. Reading one costs about a microsecond. */
+/** Rows that are kept encoded, by id, and decoded when they are read. */
 export class PackedRows<Data> {
   protected readonly type: RowType<string, Data>;
   protected packed: PackedMap;
-  /** A command reads its row several times. */
+  /** The row that was read last: a command reads its row several times. */
   protected last: { readonly id: string; readonly data: Data } | null = null;
 
   constructor(type: RowType<string, Data>, packed = new PackedMap()) {
@@ -57,7 +57,7 @@ export class PackedTable<Data> extends PackedRows<Data> {
     const id = this.type.idOf(data);
     const value = this.type.encode(data);
     this.packed.set(id, value);
-    // Not `data`: what a read returns must not depend on the reads before it, which differ between nodes.
+    // Encoding can change a text. If `data` were cached, a read would depend on earlier reads, which differ between nodes.
     this.last = null;
     this.#changes.put(this.#rowOf(id, value));
   }
@@ -67,7 +67,7 @@ export class PackedTable<Data> extends PackedRows<Data> {
     if (this.packed.delete(id)) this.#changes.delete(this.#rowOf(id, new Uint8Array(0)));
   }
 
-  /** The rows as they are now. */
+  /** A copy that later changes do not affect. */
   copy(): PackedRows<Data> {
     return new PackedRows(this.type, this.packed.copy());
   }
