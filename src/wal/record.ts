@@ -1,4 +1,4 @@
-import { crc32c } from '../base/crc.ts';
+import { crc32cOfView } from '../base/crc.ts';
 
 /** See the README of this folder for the record layout. */
 export const RECORD_HEADER_BYTES = 20;
@@ -31,7 +31,6 @@ export interface RawRecord {
 /** Writes the header in front of an encoded payload and returns the record's CRC. */
 export function sealRecord(
   view: DataView,
-  bytes: Uint8Array,
   at: number,
   end: number,
   fields: { readonly chain: number; readonly batch: number; readonly type: number },
@@ -42,18 +41,18 @@ export function sealRecord(
   view.setUint8(at + TYPE, fields.type);
   view.setUint8(at + VERSION, RECORD_VERSION);
   view.setUint16(at + ZERO, 0);
-  const crc = crc32c(bytes, 0, at + LENGTH, end);
+  const crc = crc32cOfView(view, 0, at + LENGTH, end);
   view.setUint32(at + CRC, crc, true);
   return crc;
 }
 
 /** Returns the record at `at`, or null if there is no valid one. */
-export function readRecord(view: DataView, bytes: Uint8Array, at: number): RawRecord | null {
+export function readRecord(view: DataView, at: number): RawRecord | null {
   const length = plausibleLength(view, at);
   if (length === null) return null;
   const end = at + RECORD_HEADER_BYTES + length;
   const crc = view.getUint32(at + CRC, true);
-  if (crc32c(bytes, 0, at + LENGTH, end) !== crc) return null;
+  if (crc32cOfView(view, 0, at + LENGTH, end) !== crc) return null;
   return {
     crc,
     chain: view.getUint32(at + CHAIN, true),

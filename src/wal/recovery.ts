@@ -116,7 +116,7 @@ async function readSegment(
     bytes,
     view: new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength),
   };
-  const first = readRecord(file.view, bytes, 0);
+  const first = readRecord(file.view, 0);
   if (first === null || first.type !== recordTypes.segment) return { kind: 'no-header', file };
   const head = replay.readSegment(file, first);
   if (head.number !== number)
@@ -140,7 +140,7 @@ function readRecords(
 ): { readonly end: number; readonly chain: number; readonly lastBatch: number } {
   let last = first;
   for (;;) {
-    const record = readRecord(file.view, file.bytes, last.end);
+    const record = readRecord(file.view, last.end);
     if (record === null || record.chain !== last.crc) break;
     replay.read(file, record);
     last = record;
@@ -232,7 +232,7 @@ function findLaterBatch({ view, bytes }: SegmentFile, from: number): number | nu
     const length = plausibleLength(view, at);
     if (length === null || readBatchOffset(view, at) <= from) continue;
     budget -= length;
-    if (budget < 0 || readRecord(view, bytes, at) !== null) return at;
+    if (budget < 0 || readRecord(view, at) !== null) return at;
   }
   return null;
 }

@@ -98,7 +98,7 @@ function readEnd(bytes: Uint8Array, seal: Seal): LogEnd | null {
       if (length === null) continue;
       budget -= length;
       if (budget < 0) return null;
-      if (readRecord(view, bytes, at) !== null) break;
+      if (readRecord(view, at) !== null) break;
     }
   }
   return null;
@@ -114,7 +114,7 @@ function readChain(
   let hardState: HardState | null = null;
   const entries: Entry[] = [];
   for (;;) {
-    const record = readRecord(view, bytes, end);
+    const record = readRecord(view, end);
     const isNext = record !== null && (end === from || record.chain === chain);
     if (!isNext || record.version > RECORD_VERSION) return { end, chain, hardState, entries };
     const { type, payloadStart } = record;

@@ -104,7 +104,7 @@ export class WriteBatch {
   }
 
   #add(type: number, end: number): void {
-    this.#chain = sealRecord(this.#view, this.#bytes, this.#length, end, {
+    this.#chain = sealRecord(this.#view, this.#length, end, {
       chain: this.#chain,
       batch: this.position.offset,
       type,

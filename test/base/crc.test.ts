@@ -34,10 +34,10 @@ t.test('crc: matches the bitwise reference for any length, start and seed', asyn
   }
 });
 
-t.test('crc: matches the reference around the borders of its blocks', async (t) => {
+t.test('crc: matches the reference for long inputs that lie within a larger buffer', async (t) => {
   const random = seededRandom(8);
-  const bytes = Buffer.from(Array.from({ length: 9_000 }, () => random.below(256)));
-  for (const end of [4_098, 4_099, 4_100, 4_130, 4_131, 8_195, 9_000]) {
+  const bytes = Buffer.from(Array.from({ length: 9_000 }, () => random.below(256))).subarray(5);
+  for (const end of [67, 68, 4_098, 4_099, 4_100, 4_103, 4_118, 8_995]) {
     t.equal(crc32c(bytes, 0, 3, end), slowCrc(bytes.subarray(3, end)));
   }
 });
