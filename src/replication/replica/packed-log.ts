@@ -3,6 +3,8 @@ import { KIB } from '../../base/limits.ts';
 import { type Entry, type EntryType, entrySize, StorageError } from '../../raft/index.ts';
 
 const SLAB_BYTES = 256 * KIB;
+/** About what one compaction frees. */
+const MAX_SPARE_SLABS = 128;
 
 interface Position {
   readonly index: number;
@@ -22,15 +24,17 @@ interface Run {
  * The durable entries in memory, copied into large buffers. As objects they would burden the garbage collector, and each would keep alive
  * the whole network buffer in which it arrived. Behaves like `MemoryLog`.
  *
- * Invariant: bytes of a slab are written once, so entries that were returned stay valid after a truncation.
+ * Compacted slabs are used again, because only a full garbage collection would free them. So entries are returned as copies.
  */
 export class PackedLog {
   #start: Position;
   #lastIndex: number;
   /** Ascending, none empty. The first may begin before the log does. */
   #runs: Run[] = [];
-  #slab = new Uint8Array(0);
+  #slab: Uint8Array = new Uint8Array(0);
   #usedBytes = 0;
+  /** No run refers to these. */
+  readonly #spare: Uint8Array[] = [];
 
   /** `start`: the position before the first entry. */
   constructor(start: Position) {
@@ -60,8 +64,12 @@ export class PackedLog {
     let bytes = 0;
     for (let index = lo; index < hi; ) {
       const { first, term, type, slab, offsets } = this.#runOf(index);
-      for (let at = index - first; at + 1 < offsets.length && index < hi; at++, index++) {
-        const entry = { term, index, type, data: slab.subarray(offsets[at], offsets[at + 1]) };
+      const start = offsets[index - first] ?? 0;
+      const copy = slab.slice(start, offsets[Math.min(hi - first, offsets.length - 1)]);
+      for (let at = index - first, from = 0; at + 1 < offsets.length && index < hi; at++, index++) {
+        const to = (offsets[at + 1] ?? 0) - start;
+        const entry = { term, index, type, data: copy.subarray(from, to) };
+        from = to;
         bytes += entrySize(entry);
         if (bytes > maxBytes && index > lo) return entries;
         entries.push(entry);
@@ -83,7 +91,13 @@ export class PackedLog {
   /** Removes the entries up to and including `index`. */
   compact(index: number): void {
     this.#start = { index, term: this.term(index) };
+    const unused = new Set(this.#runs.map(({ slab }) => slab));
     this.#runs = this.#runs.filter(({ first, offsets }) => first + offsets.length - 2 > index);
+    for (const { slab } of this.#runs) unused.delete(slab);
+    unused.delete(this.#slab);
+    for (const slab of unused) {
+      if (slab.length === SLAB_BYTES && this.#spare.length < MAX_SPARE_SLABS) this.#spare.push(slab);
+    }
   }
 
   /** Removes all entries: a snapshot up to `start` replaces them. */
@@ -96,7 +110,8 @@ export class PackedLog {
 
   #push({ index, term, type, data }: Entry): void {
     if (this.#usedBytes + data.length > this.#slab.length) {
-      this.#slab = new Uint8Array(Math.max(SLAB_BYTES, data.length));
+      const spare = data.length <= SLAB_BYTES ? this.#spare.pop() : undefined;
+      this.#slab = spare ?? new Uint8Array(Math.max(SLAB_BYTES, data.length));
       this.#usedBytes = 0;
     }
     const slab = this.#slab;
