@@ -1,10 +1,10 @@
 import { assert } from '../base/assert.ts';
 import { crc32c } from '../base/crc.ts';
-import { chunkLength, encodeChunk } from './chunk.ts';
 import type { Operation } from './database.ts';
 import { encodeDigest, encodeHead, encodeLink, encodeMark, type Head } from './head.ts';
-import { chunkKey, dropKey, HEAD_KEY, linkKey, rowKey, STREAMS_KEY, streamHeadKey } from './keys.ts';
+import { dropKey, HEAD_KEY, linkKey, rowKey, STREAMS_KEY, streamHeadKey } from './keys.ts';
 import type { PendingBatch } from './pending.ts';
+import { RecordList } from './record-list.ts';
 import type { RowIndex } from './row-index.ts';
 import type { StreamIndex } from './stream-index.ts';
 import type { Trim } from './stream-trim.ts';
@@ -57,30 +57,19 @@ export function makeBatch(
   for (const [stream, { firstSequence, records }] of pending.streams) {
     const { skipped = 0, startsAt = null } = trims.get(stream) ?? {};
     assert(firstSequence === (startsAt ?? streams.headOf(stream).last + 1), 'records continue their stream');
-    operations.push(...chunksOf(stream, firstSequence + skipped, records.slice(skipped)));
+    operations.push(...records.chunks(stream, firstSequence, skipped));
     if (!trims.has(stream)) operations.push({ type: 'put', ...streams.extend(stream, records) });
   }
   for (const [stream, trim] of trims) {
     const { front, deletes, rest } = trim;
     for (const key of deletes) operations.push({ type: 'del', key });
-    operations.push(...chunksOf(stream, front.first, rest));
-    const records = pending.streams.get(stream)?.records ?? [];
+    operations.push(...RecordList.of(rest).chunks(stream, front.first));
+    const records = pending.streams.get(stream)?.records ?? new RecordList();
     operations.push({ type: 'put', ...streams.extend(stream, records, trim) });
   }
   const digest = wrapValue(STREAMS_KEY, encodeDigest(streams.digest));
   operations.push({ type: 'put', key: STREAMS_KEY, value: digest });
   return closeBatch(operations, pending, before, rows);
-}
-
-function chunksOf(stream: string, firstSequence: number, records: readonly Uint8Array[]): Operation[] {
-  const operations: Operation[] = [];
-  for (let from = 0; from < records.length; ) {
-    const count = chunkLength(records, from);
-    const key = chunkKey(stream, firstSequence + from);
-    operations.push({ type: 'put', key, value: encodeChunk(key, records.slice(from, from + count)) });
-    from += count;
-  }
-  return operations;
 }
 
 function closeBatch(

@@ -1,10 +1,11 @@
 import { assert } from '../base/assert.ts';
 import type { Changes, StreamAppend, StreamTrim } from '../base/changes.ts';
-import type { AppliedMark, StreamRecord } from './state-store.ts';
+import { type RecordBuffer, RecordList } from './record-list.ts';
+import type { AppliedMark } from './state-store.ts';
 
 export interface PendingStream {
   readonly firstSequence: number;
-  readonly records: Uint8Array[];
+  readonly records: RecordList;
 }
 
 /** A caller that waits until its changes are durable or their write fails. */
@@ -31,6 +32,7 @@ export class PendingBatch {
   /** First sequence to keep per stream, applied after `streams`. */
   readonly trims = new Map<string, number>();
   readonly waiters: FlushWaiter[] = [];
+  readonly buffer: RecordBuffer;
   mark: AppliedMark;
   /** Whether to report the digest after this batch. */
   checkpoint = false;
@@ -39,8 +41,10 @@ export class PendingBatch {
   /** Estimated cost of the batch in bytes written; at least its memory use. */
   bytes = 0;
 
-  constructor(mark: AppliedMark) {
+  /** `buffer` must be empty. */
+  constructor(mark: AppliedMark, buffer: RecordBuffer) {
     this.mark = mark;
+    this.buffer = buffer;
   }
 
   add(mark: AppliedMark, changes: Changes): void {
@@ -61,26 +65,19 @@ export class PendingBatch {
     }
   }
 
-  /** Returns the staged records of a stream, ascending. */
-  records(stream: string): readonly StreamRecord[] {
-    const pending = this.streams.get(stream);
-    if (pending === undefined) return [];
-    return pending.records.map((record, i) => ({ sequence: pending.firstSequence + i, record }));
-  }
-
   #append({ stream, sequence, record }: StreamAppend): void {
-    const pending = this.streams.get(stream);
-    this.bytes += record.length + PER_RECORD_BYTES;
+    let pending = this.streams.get(stream);
     if (pending === undefined) {
+      pending = { firstSequence: sequence, records: new RecordList(this.buffer) };
+      this.streams.set(stream, pending);
       this.bytes += stream.length + PER_VALUE_BYTES;
-      this.streams.set(stream, { firstSequence: sequence, records: [record] });
-      return;
     }
     assert(
       sequence === pending.firstSequence + pending.records.length,
       'the sequences of a stream are consecutive',
     );
     pending.records.push(record);
+    this.bytes += record.length + PER_RECORD_BYTES;
   }
 
   #trim({ stream, below }: StreamTrim): void {

@@ -1,5 +1,5 @@
 import type { Generation } from './generation.ts';
-import type { PendingBatch } from './pending.ts';
+import type { PendingBatch, PendingStream } from './pending.ts';
 import type { StreamRecord } from './state-store.ts';
 import { readFirst, readLast } from './stream-reader.ts';
 
@@ -23,12 +23,12 @@ export async function readThrough(
   if (range.limit < 1) return [];
   const { staged, dropped, below: trimmed } = stagedRecords(queue, stream);
   const from = Math.max(dropped ? 1 : streams.headOf(stream).first, trimmed, range.from);
-  const wanted = staged.filter(({ sequence }) => sequence >= from && sequence <= range.to);
-  const newest = range.fromEnd === true ? wanted.slice(-range.limit) : [];
+  const wanted = recordsIn(staged, { ...range, from });
+  const newest = range.fromEnd === true ? wanted : [];
   // During a write, the stream head is ahead of `level`; the records are then still in the queue.
-  const last = (staged[0]?.sequence ?? streams.headOf(stream).last + 1) - 1;
+  const last = (staged[0]?.firstSequence ?? streams.headOf(stream).last + 1) - 1;
   const below = { from, to: Math.min(range.to, last), limit: range.limit - newest.length };
-  if (dropped || below.from > below.to || below.limit === 0) return limitRecords(wanted, range);
+  if (dropped || below.from > below.to || below.limit === 0) return wanted;
   const snapshot = database.snapshot();
   try {
     const view = { database, snapshot };
@@ -40,11 +40,19 @@ export async function readThrough(
   }
 }
 
-function limitRecords(
-  wanted: readonly StreamRecord[],
-  { limit, fromEnd }: ReadRange,
-): readonly StreamRecord[] {
-  return fromEnd === true ? wanted.slice(-limit) : wanted.slice(0, limit);
+/** Copies at most `limit` records. `staged`: consecutive parts of one stream. */
+function recordsIn(staged: readonly PendingStream[], range: ReadRange): readonly StreamRecord[] {
+  const [oldest, newest] = [staged[0], staged.at(-1)];
+  if (oldest === undefined || newest === undefined) return [];
+  let from = Math.max(range.from, oldest.firstSequence);
+  let end = Math.min(range.to + 1, newest.firstSequence + newest.records.length);
+  if (range.fromEnd === true) from = Math.max(from, end - range.limit);
+  else end = Math.min(end, from + range.limit);
+  return staged.flatMap(({ firstSequence, records }) => {
+    const first = Math.max(from, firstSequence);
+    const copies = first < end ? records.slice(first - firstSequence, end - firstSequence) : [];
+    return copies.map((record, at) => ({ sequence: first + at, record }));
+  });
 }
 
 /**
@@ -53,9 +61,9 @@ function limitRecords(
 function stagedRecords(
   queue: readonly PendingBatch[],
   stream: string,
-): { readonly staged: readonly StreamRecord[]; readonly dropped: boolean; readonly below: number } {
+): { readonly staged: readonly PendingStream[]; readonly dropped: boolean; readonly below: number } {
   let below = 1;
-  let staged: StreamRecord[] = [];
+  let staged: PendingStream[] = [];
   let dropped = false;
   for (const pending of queue) {
     if (pending.drops.has(stream)) {
@@ -64,7 +72,8 @@ function stagedRecords(
       below = 1;
     }
     below = Math.max(below, pending.trims.get(stream) ?? 1);
-    staged.push(...pending.records(stream));
+    const own = pending.streams.get(stream);
+    if (own !== undefined) staged.push(own);
   }
   return { staged, dropped, below };
 }

@@ -27,6 +27,7 @@ import {
   stateDirectory,
   writePointer,
 } from './pointer.ts';
+import { RecordBuffers } from './record-list.ts';
 import { type RowPage, rowsOf, type StoredRow } from './row-pages.ts';
 import { Scrub } from './scrub.ts';
 import { readThrough } from './staged-reader.ts';
@@ -99,6 +100,7 @@ class LevelState implements StateStore {
   #mark: AppliedMark | null;
   /** Oldest first. The first batch is being written while `#writing` is set; only the last one accepts changes. */
   #queue: readonly PendingBatch[] = [];
+  readonly #buffers = new RecordBuffers();
   #writing: Promise<void> | null = null;
   #timer: Timer | null = null;
   #failure: CodedError | null = null;
@@ -137,7 +139,7 @@ class LevelState implements StateStore {
     this.#mark = mark;
     let last = this.#queue.at(-1);
     if (last === undefined || last.closed || last.bytes >= BATCH_BYTES) {
-      last = new PendingBatch(mark);
+      last = new PendingBatch(mark, this.#buffers.take());
       this.#queue = [...this.#queue, last];
     }
     last.add(mark, changes);
@@ -272,6 +274,7 @@ class LevelState implements StateStore {
         pending.closed = true;
         await this.#writePending(this.#generation, pending);
         this.#queue = this.#queue.slice(1);
+        this.#buffers.release(pending.buffer);
         for (const waiter of pending.waiters) waiter.resolve();
       }
     } catch (error) {

@@ -3,6 +3,7 @@ import { PackedMap } from '../base/packed-map.ts';
 import { StateDamage } from './damage.ts';
 import type { RowDigest } from './head.ts';
 import { streamHeadKey } from './keys.ts';
+import type { RecordList } from './record-list.ts';
 import { RunningDigest } from './row-index.ts';
 import { addHeader, VALUE_HEADER_BYTES, valueChecksum } from './value.ts';
 
@@ -32,11 +33,7 @@ export function headBeforeFirst({ first, base }: StreamFront): StreamHead {
 }
 
 export function chainRecord(head: StreamHead, record: Uint8Array): StreamHead {
-  return { ...head, last: head.last + 1, chain: extendChain(head.chain, record) };
-}
-
-function extendChain(chain: number, record: Uint8Array): number {
-  return crc32c(record, (chain ^ record.length) >>> 0);
+  return { ...head, last: head.last + 1, chain: crc32c(record, head.chain ^ record.length) };
 }
 
 export function encodeStreamHead(head: StreamHead): Buffer {
@@ -99,13 +96,13 @@ export class StreamIndex {
   /** Appends records, trims the stream if `cut` is given, and returns the new head to write. */
   extend(
     stream: string,
-    records: readonly Uint8Array[],
+    records: RecordList,
     cut: { readonly front: StreamFront; readonly startsAt: number | null } | null = null,
   ): { readonly key: string; readonly value: Buffer } {
     const known = this.headOf(stream);
     const last = (cut?.startsAt ?? known.last + 1) - 1 + records.length;
     const { first, base } = cut?.front ?? known;
-    const head = { last, chain: records.reduce(extendChain, known.chain), first, base };
+    const head = { last, chain: records.extendChain(known.chain), first, base };
     const key = streamHeadKey(stream);
     const value = Buffer.allocUnsafe(VALUE_HEADER_BYTES + headBytes(head));
     writeHead(value, VALUE_HEADER_BYTES, head);

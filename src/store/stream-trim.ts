@@ -4,6 +4,7 @@ import { decodeChunk } from './chunk.ts';
 import { type Database, type Operation, scan, writeBatch } from './database.ts';
 import { chunkKey, dropKey, streamRange } from './keys.ts';
 import type { PendingBatch } from './pending.ts';
+import { RecordList } from './record-list.ts';
 import { extendByChunk } from './stream-checker.ts';
 import {
   chainRecord,
@@ -39,7 +40,7 @@ export async function prepareTrims(
 ): Promise<ReadonlyMap<string, Trim>> {
   const trims = new Map<string, Trim>();
   for (const [stream, below] of pending.trims) {
-    const { firstSequence = below, records = [] } = pending.streams.get(stream) ?? {};
+    const { firstSequence = below, records = new RecordList() } = pending.streams.get(stream) ?? {};
     const known = pending.drops.has(stream) ? emptyStream : streams.headOf(stream);
     const startsAt = known.last === 0 && firstSequence > 1 ? firstSequence : null;
     const head = startsAt === null ? known : headBeforeFirst({ first: startsAt, base: 0 });
@@ -55,7 +56,7 @@ async function prepareTrim(
   stream: string,
   head: StreamHead,
   below: number,
-  appended: readonly Uint8Array[],
+  appended: RecordList,
 ): Promise<Omit<Trim, 'startsAt'>> {
   const deletes: string[] = [];
   let rest: readonly Uint8Array[] = [];

@@ -152,6 +152,36 @@ function conformance(kind: BackendKind): void {
     },
   );
 
+  t.test(
+    title('records that were read while staged stay intact when later batches use their memory'),
+    async (t) => {
+      const store = await kind.make(t).open();
+      const reads = [];
+      for (let round = 1; round <= 4; round++) {
+        const records = [1, 2, 3].flatMap((step) =>
+          ['d1', 'd2'].map((stream): [string, number, string] => [
+            stream,
+            3 * (round - 1) + step,
+            `${stream} ${round}.${step}`,
+          ]),
+        );
+        store.stage(mark(round), changes({}, records));
+        reads.push(...(await store.readStream('d2', { from: 3 * round - 2, to: 3 * round, limit: 3 })));
+        await store.flush();
+      }
+      const expected = [1, 2, 3, 4].flatMap((round) => [1, 2, 3].map((step) => `d2 ${round}.${step}`));
+      t.strictSame(
+        reads.map(({ record }) => new TextDecoder().decode(record)),
+        expected,
+      );
+      t.strictSame(
+        await streamOf(store, 'd2'),
+        expected.map((text, at) => `${at + 1}:${text}`),
+      );
+      await store.close();
+    },
+  );
+
   t.test(title('records written during a read do not look like a gap'), async (t) => {
     const backend = kind.make(t);
     let gate: Promise<void> | null = null;
