@@ -30,6 +30,7 @@ interface Page {
  */
 export class PackedMap {
   #pages: Page[] = [];
+  #size = 0;
   /** Where the last search ended: the first entry of that page whose key is not below `#sought`. */
   #page = 0;
   #at = 0;
@@ -37,6 +38,10 @@ export class PackedMap {
 
   get isEmpty(): boolean {
     return this.#pages.length === 0;
+  }
+
+  get size(): number {
+    return this.#size;
   }
 
   get(key: string): Uint8Array | undefined {
@@ -51,7 +56,10 @@ export class PackedMap {
     const page = this.#pageWithRoom(binary, size, known !== undefined);
     const at = this.#at;
     resize(page, at, known === undefined ? 0 : entryEnd(page.bytes, at) - at, size);
-    if (known === undefined) page.count++;
+    if (known === undefined) {
+      page.count++;
+      this.#size++;
+    }
     const { bytes } = page;
     const start = writeLength(bytes, at, binary.length);
     for (let i = 0; i < binary.length; i++) bytes[start + i] = binary.charCodeAt(i);
@@ -64,6 +72,7 @@ export class PackedMap {
     const page = this.#find(binaryOf(key));
     if (page === undefined) return false;
     resize(page, this.#at, entryEnd(page.bytes, this.#at) - this.#at, 0);
+    this.#size--;
     if (--page.count > 0) return true;
     this.#pages.splice(this.#page, 1);
     if (this.#pages[0] !== undefined) this.#pages[0].from = '';
@@ -98,6 +107,7 @@ export class PackedMap {
   /** Later changes of either map do not affect the other. A page is copied only when it changes. */
   copy(): PackedMap {
     const copy = new PackedMap();
+    copy.#size = this.#size;
     for (const page of this.#pages) page.isShared = true;
     copy.#pages = this.#pages.map(({ from, bytes, used, count }) => ({
       from,

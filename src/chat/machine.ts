@@ -17,10 +17,11 @@ import type { PasswordReset, Tombstone } from './rows/account-rows.ts';
 import { ChangeSet } from './rows/changes.ts';
 import type { RequestIdentity } from './sessions/exactly-once.ts';
 import { admit, admitAsked, admitKey } from './sessions/exactly-once.ts';
-import { createTables, restoreTables, type TableBounds } from './tables.ts';
+import { createTables, freezeTables, restoreTables, type TableBounds } from './tables.ts';
 import type { ActionRecord } from './vocabulary/administration-types.ts';
 import type { AmendedMessage, AmendmentHead } from './vocabulary/amendment-types.ts';
 import type { EntryMetadata } from './vocabulary/entry-metadata.ts';
+import type { FrozenState } from './vocabulary/frozen-state.ts';
 import type { HookId, HookView } from './vocabulary/hook-types.ts';
 import type { RetentionData } from './vocabulary/retention-types.ts';
 import type { TokenId, TokenView } from './vocabulary/token-types.ts';
@@ -41,7 +42,6 @@ import type {
   AttemptView,
   ChatView,
   ConversationView,
-  FrozenHistory,
   GroupView,
   LastLogin,
   SessionView,
@@ -286,8 +286,8 @@ export class ChatMachine implements ChatView {
     return retention.isDue(id, { sequence: conversation.lastSequence, revision }, defaultMs, clusterMs);
   }
 
-  frozenHistory(): FrozenHistory {
-    return { amended: this.#tables.amendments.frozen(), threadsIn: this.#tables.threads.frozen() };
+  frozen(): FrozenState {
+    return freezeTables(this.#tables);
   }
 
   groupByName(name: string): GroupView | undefined {

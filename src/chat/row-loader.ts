@@ -69,18 +69,14 @@ const kinds = {
   hooks: hookRow,
   pushSubscriptions: pushSubscriptionRow,
   pushCursors: pushCursorRow,
-  retention: retentionRow,
   lastLogins: lastLoginRow,
   disabled: disabledRow,
   resets: resetRow,
   lastSeen: lastSeenRow,
   identities: identityRow,
-  details: detailsRow,
-  origins: originRow,
   importTickets: importTicketRow,
   profiles: profileRow,
   devices: devicesRow,
-  preferences: preferencesRow,
 };
 
 /** These stay encoded. */
@@ -88,6 +84,10 @@ const packedKinds = {
   amendmentHeads: amendmentHeadRow,
   amendedMessages: amendedMessageRow,
   threads: threadRow,
+  preferences: preferencesRow,
+  origins: originRow,
+  details: detailsRow,
+  retention: retentionRow,
 };
 
 type Kind = keyof typeof kinds;

@@ -31,6 +31,7 @@ import type { ChangeSet } from './rows/changes.ts';
 import { Table } from './rows/table.ts';
 import { type KeyedAnswerBounds, KeyedAnswers } from './sessions/keyed-answers.ts';
 import { defaultSessionBounds, type SessionBounds, Sessions } from './sessions/sessions.ts';
+import type { FrozenState } from './vocabulary/frozen-state.ts';
 
 export type TableBounds = Partial<SessionBounds & FileBounds & KeyedAnswerBounds>;
 
@@ -90,7 +91,7 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   tables.hooks.restore(rows.hooks);
   tables.push.restore(rows.pushSubscriptions, rows.pushCursors);
   tables.retention.restore(rows.retention);
-  for (const { conversation, firstSequence } of rows.retention) {
+  for (const { conversation, firstSequence } of tables.retention.values()) {
     tables.conversations.byId(conversation)?.cutFront(firstSequence);
   }
   tables.details.restore(rows.details);
@@ -98,4 +99,16 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   tables.imports.restore(rows.origins, rows.importTickets);
   tables.profiles.restore(rows.profiles, rows.devices);
   tables.preferences.restore(rows.preferences);
+}
+
+export function freezeTables(tables: Tables): FrozenState {
+  const retention = tables.retention.copy();
+  return {
+    ...tables.conversations.frozen(),
+    amended: tables.amendments.frozen(),
+    threadsIn: tables.threads.frozen(),
+    retentionOf: (conversation) => retention.get(conversation),
+    detailsOf: tables.details.frozen(),
+    preferencesIn: tables.preferences.frozen(),
+  };
 }

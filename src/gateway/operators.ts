@@ -38,7 +38,7 @@ export function createOperatorServices(
     transfer: {
       importer: new Importer({ hasher, proposeOwn: service.proposeOwn, files, inventory }),
       inventory,
-      newExporter: (withFiles) => new Exporter(view, store, withFiles ? files.reader : null),
+      newExporter: (withFiles) => new Exporter(view, store, withFiles ? files.reader : null, clock),
       barrier,
       logger,
     },

@@ -134,8 +134,8 @@ t.test(
 
     const machine = new ChatMachine();
     await machine.load(store.rows());
-    const lines = await linesOf(new Exporter(machine, store, null));
-    t.strictSame(lines, await linesOf(new Exporter(cluster.world.machine, cluster.store, null)));
+    const lines = await linesOf(new Exporter(machine, store, null, systemClock));
+    t.strictSame(lines, await linesOf(new Exporter(cluster.world.machine, cluster.store, null, systemClock)));
     t.ok(cluster.world.machine.session(sessionId(1)), 'the backed-up cluster had a session');
     t.equal(machine.session(sessionId(1)), undefined, 'sessions are not restored');
     t.strictSame([...machine.files.leased()], []);

@@ -92,7 +92,7 @@ async function checkSurvivor(t: Test, directory: string, acknowledged: number): 
   const machine = new ChatMachine();
   await machine.load(store.rows());
   const lines: ExportLine[] = [];
-  for await (const line of new Exporter(machine, store, null).lines()) lines.push(line);
+  for await (const line of new Exporter(machine, store, null, systemClock).lines()) lines.push(line);
   await log.close();
   await store.close();
   t.strictSame(lines, await exported(await replayed(directory, head.index)));

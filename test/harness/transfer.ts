@@ -1,5 +1,6 @@
 /** Exports and imports a chat state in memory. */
 
+import { systemClock } from '../../src/base/system-clock.ts';
 import { type Line, LineImport } from '../../src/cli/transfer/line-import.ts';
 import { Report } from '../../src/cli/transfer/report.ts';
 import type { Target } from '../../src/cli/transfer/target.ts';
@@ -36,7 +37,7 @@ export async function exported(
   world: World,
   files: ConstructorParameters<typeof Exporter>[2] = null,
 ): Promise<readonly ExportLine[]> {
-  const exporter = new Exporter(world.machine, storeOf(world), files);
+  const exporter = new Exporter(world.machine, storeOf(world), files, systemClock);
   const lines: ExportLine[] = [];
   for await (const line of exporter.lines()) lines.push(line);
   return lines;
@@ -56,7 +57,7 @@ export function targetOf(world: World, replaced: Partial<ImporterOptions> = {}):
     ...replaced,
   });
   return {
-    directory: async () => inventory.directory(),
+    directory: async () => [...inventory.directory()],
     history: (questions) => inventory.history(questions),
     send: (records) => importer.run(records),
     pause: () => Promise.resolve(),

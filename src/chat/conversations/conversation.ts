@@ -140,22 +140,21 @@ export class DirectConversation extends BaseConversation implements DirectView, 
 }
 
 /** A member's own row, so that joining, leaving and reading cost one small row even in a large group. */
-class MemberRow implements Row {
+class MemberRow extends Membership implements Row {
   readonly #conversation: ConversationId;
-  readonly membership: Membership;
   noted = false;
 
-  constructor(conversation: ConversationId, membership: Membership) {
+  constructor(conversation: ConversationId, data: MembershipData) {
+    super(data);
     this.#conversation = conversation;
-    this.membership = membership;
   }
 
   get key(): string {
-    return `${rowPrefix.member}${this.#conversation}/${this.membership.account}`;
+    return `${rowPrefix.member}${this.#conversation}/${this.account}`;
   }
 
   encode(): Uint8Array {
-    return encodeMembership(this.membership);
+    return encodeMembership(this);
   }
 }
 
@@ -172,12 +171,12 @@ abstract class LargeConversation extends BaseConversation {
     return this.#members.keys();
   }
 
-  memberRows(): Iterable<Row> {
+  memberRows(): Iterable<Row & Membership> {
     return this.#members.values();
   }
 
   membership(account: AccountId): Membership | undefined {
-    return this.#members.get(account)?.membership;
+    return this.#members.get(account);
   }
 
   recordMembership(changes: ChangeSet, membership: Membership): void {
@@ -188,9 +187,9 @@ abstract class LargeConversation extends BaseConversation {
   /** The caller adds members in the order of joining. */
   enter(data: MembershipData): Membership {
     assert(!this.#members.has(data.account), 'an account is a member once');
-    const membership = new Membership(data);
-    this.#members.set(data.account, new MemberRow(this.id, membership));
-    return membership;
+    const row = new MemberRow(this.id, data);
+    this.#members.set(data.account, row);
+    return row;
   }
 
   /** False if the account is not a member. */

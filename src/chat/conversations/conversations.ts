@@ -2,8 +2,10 @@
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import type { GroupData, MemberData } from '../rows/row-codec.ts';
 import type { EntryMetadata } from '../vocabulary/entry-metadata.ts';
+import type { FrozenState } from '../vocabulary/frozen-state.ts';
 import type { AccountId, ConversationId, MembershipData, Message } from '../vocabulary/types.ts';
 import { type Conversation, DirectConversation, Group, Lobby, lobbyId } from './conversation.ts';
+import { FrozenConversations } from './frozen-conversations.ts';
 import { Groups } from './groups.ts';
 import type { Membership } from './membership.ts';
 
@@ -54,6 +56,14 @@ export class Conversations {
   /** Unordered, without the lobby. */
   of(account: AccountId): readonly (DirectConversation | Group)[] {
     return [...(this.#byAccount.get(account) ?? [])];
+  }
+
+  frozen(): Pick<FrozenState, 'groups' | 'lobby' | 'directs'> {
+    return {
+      groups: new FrozenConversations(this.#groups.inOrder()),
+      lobby: new FrozenConversations([this.#lobby]).at(0),
+      directs: new FrozenConversations(this.#direct.values()),
+    };
   }
 
   knownDirect(a: AccountId, b: AccountId): DirectConversation | undefined {

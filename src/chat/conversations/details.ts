@@ -1,7 +1,7 @@
 /** Topics, moderators, pins and invitation links. They have a row of their own, since every message rewrites that of its conversation. */
 import type { ChangeSet } from '../rows/changes.ts';
 import { detailsRow } from '../rows/conversation-rows.ts';
-import { Table } from '../rows/table.ts';
+import { PackedTable } from '../rows/packed-table.ts';
 import type { ConversationDetails, DetailsView } from '../vocabulary/group-types.ts';
 import type { AccountId, ConversationId } from '../vocabulary/types.ts';
 
@@ -17,13 +17,19 @@ const none = {
 } as const;
 
 /** The methods that remove something write no row if there is nothing to remove: entries of older formats call them too. */
-export class Details extends Table<ConversationId, ConversationDetails> implements DetailsView {
+export class Details extends PackedTable<ConversationDetails> implements DetailsView {
   constructor(changes: ChangeSet) {
     super(changes, detailsRow);
   }
 
   of(conversation: ConversationId): ConversationDetails {
     return this.get(conversation) ?? { conversation, ...none };
+  }
+
+  /** Returns a version of `of` that later changes do not affect. */
+  frozen(): Details['of'] {
+    const rows = this.copy();
+    return (conversation) => rows.get(conversation) ?? { conversation, ...none };
   }
 
   change(conversation: ConversationId, change: Partial<Omit<ConversationDetails, 'conversation'>>): void {

@@ -1,6 +1,8 @@
 /** What imports from other systems remember. Messages need no rows: an import finds them in the history. */
+import type { PackedMap } from '../../base/packed-map.ts';
 import { integer, list, text } from '../codecs/fields.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
+import { PackedTable } from '../rows/packed-table.ts';
 import { rowPrefix } from '../rows/row-codec.ts';
 import { type RowType, rowType, Table } from '../rows/table.ts';
 import type { ImportsView, Origin } from '../vocabulary/import-types.ts';
@@ -27,16 +29,16 @@ export const importTicketRow: RowType<string, LastTicket> = rowType({
 });
 
 export class Imports implements ImportsView {
-  readonly #origins: Table<string, Origin>;
+  readonly #origins: PackedTable<Origin>;
   readonly #tickets: Table<string, LastTicket>;
 
   constructor(changes: ChangeSet) {
-    this.#origins = new Table(changes, originRow);
+    this.#origins = new PackedTable(changes, originRow);
     this.#tickets = new Table(changes, importTicketRow);
   }
 
   origins(): Iterable<Origin> {
-    return this.#origins.values();
+    return this.#origins.copy().values();
   }
 
   canLink(origin: string): boolean {
@@ -59,7 +61,7 @@ export class Imports implements ImportsView {
     this.#tickets.put({ ticket });
   }
 
-  restore(origins: readonly Origin[], tickets: readonly LastTicket[]): void {
+  restore(origins: PackedMap, tickets: readonly LastTicket[]): void {
     this.#origins.restore(origins);
     this.#tickets.restore(tickets);
   }

@@ -1,8 +1,10 @@
 /** The settings of members for their conversations. A row exists only while one of them differs from its default. */
 import { flag, integer, oneOf, record, text } from '../codecs/fields.ts';
 import type { ChangeSet } from '../rows/changes.ts';
+import { PackedTable } from '../rows/packed-table.ts';
 import { rowPrefix } from '../rows/row-codec.ts';
-import { type RowType, rowType, Table } from '../rows/table.ts';
+import { type RowType, rowType } from '../rows/table.ts';
+import type { FrozenState } from '../vocabulary/frozen-state.ts';
 import type { Preferences, PreferencesView } from '../vocabulary/profile-types.ts';
 import type { AccountId, ConversationId } from '../vocabulary/types.ts';
 
@@ -47,13 +49,18 @@ function idOf({ conversation, account }: Member): string {
   return `${conversation}/${account}`;
 }
 
-export class MemberPreferences extends Table<string, PreferencesData> implements PreferencesView {
+export class MemberPreferences extends PackedTable<PreferencesData> implements PreferencesView {
   constructor(changes: ChangeSet) {
     super(changes, preferencesRow);
   }
 
   of(account: AccountId, conversation: ConversationId): Preferences | undefined {
     return this.get(idOf({ conversation, account }))?.preferences;
+  }
+
+  frozen(): FrozenState['preferencesIn'] {
+    const rows = this.copy();
+    return (conversation) => [...rows.values(`${conversation}/`)];
   }
 
   /** Returns all preferences after the change. */

@@ -5,7 +5,7 @@
  */
 import type { ChangeSet } from '../rows/changes.ts';
 import { retentionRow } from '../rows/conversation-rows.ts';
-import { Table } from '../rows/table.ts';
+import { PackedTable } from '../rows/packed-table.ts';
 import type { Checkpoint, RetentionData } from '../vocabulary/retention-types.ts';
 import type { ConversationId } from '../vocabulary/types.ts';
 
@@ -17,7 +17,7 @@ const maxCheckpoints = 64;
 /** Last sequence and last revision of a conversation. */
 export type Position = Omit<Checkpoint, 'clusterMs'>;
 
-export class Retention extends Table<ConversationId, RetentionData> {
+export class Retention extends PackedTable<RetentionData> {
   constructor(changes: ChangeSet) {
     super(changes, retentionRow);
   }

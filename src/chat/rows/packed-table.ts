@@ -19,6 +19,14 @@ export class PackedRows<Data> {
     return this.packed.isEmpty;
   }
 
+  get size(): number {
+    return this.packed.size;
+  }
+
+  has(id: string): boolean {
+    return this.packed.get(id) !== undefined;
+  }
+
   get(id: string): Data | undefined {
     if (this.last?.id === id) return this.last.data;
     const value = this.packed.get(id);

@@ -154,7 +154,7 @@ export function encodeConversation(conversation: ConversationData): Uint8Array {
   writer.integer(conversation.memberships.length);
   for (const membership of conversation.memberships) {
     writer.integer(membership.account);
-    writeCursors(membership);
+    writeCursors(membership, writer);
   }
   return writer.take();
 }
@@ -232,7 +232,7 @@ export function encodeMembership(membership: MembershipData): Uint8Array {
   writer.begin(version);
   writer.integer(membership.joinedIndex);
   writer.integer(membership.joinedBehind);
-  writeCursors(membership);
+  writeCursors(membership, writer);
   return writer.take();
 }
 
@@ -250,14 +250,14 @@ export function decodeMembership(id: string, value: Uint8Array): MemberData | nu
 
 type Cursors = Pick<MembershipData, 'delivered' | 'read' | 'outOfOrderAcks'>;
 
-function writeCursors({ delivered, read, outOfOrderAcks }: Cursors): void {
-  writer.integer(delivered);
-  writer.integer(read);
-  writer.integer(outOfOrderAcks.length);
-  for (const sequence of outOfOrderAcks) writer.integer(sequence);
+export function writeCursors({ delivered, read, outOfOrderAcks }: Cursors, to: ByteWriter): void {
+  to.integer(delivered);
+  to.integer(read);
+  to.integer(outOfOrderAcks.length);
+  for (const sequence of outOfOrderAcks) to.integer(sequence);
 }
 
-function readCursors(reader: ByteReader): Cursors {
+export function readCursors(reader: ByteReader): Cursors {
   const [delivered, read] = [reader.integer(), reader.integer()];
   const outOfOrderAcks: number[] = [];
   for (let left = reader.count(); left > 0; left--) outOfOrderAcks.push(reader.integer());

@@ -171,6 +171,6 @@ export interface Origin {
 }
 
 export interface ImportsView {
-  /** Unordered. Includes those of deleted accounts and groups. */
+  /** Sorted, with those of deleted accounts and groups. Can be read once; later changes do not affect it. */
   origins(): Iterable<Origin>;
 }

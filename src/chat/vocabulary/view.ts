@@ -2,13 +2,14 @@
 import type { ActionRecord } from './administration-types.ts';
 import type { AmendedMessage, AmendmentHead } from './amendment-types.ts';
 import type { FileId, FileReference, ManifestAddress, UploadLease } from './file-types.ts';
+import type { FrozenState } from './frozen-state.ts';
 import type { DetailsView, GroupAddress, Visibility } from './group-types.ts';
 import type { HookId, HookView } from './hook-types.ts';
 import type { ImportsView } from './import-types.ts';
 import type { PreferencesView, ProfilesView } from './profile-types.ts';
 import type { PushView } from './push-types.ts';
 import type { RetentionData } from './retention-types.ts';
-import type { Thread, ThreadsView } from './thread-types.ts';
+import type { ThreadsView } from './thread-types.ts';
 import type { TokenId, TokenView } from './token-types.ts';
 import type {
   Account,
@@ -20,13 +21,6 @@ import type {
   ReceiptData,
   SessionId,
 } from './types.ts';
-
-/** The amendments and threads of one moment. Stays valid, and takes memory only for what changes later. */
-export interface FrozenHistory {
-  readonly amended: ChatView['amended'];
-  /** Sorted by root. */
-  readonly threadsIn: (conversation: ConversationId) => readonly Thread[];
-}
 
 export interface ChatView {
   accountByName(name: string): Account | undefined;
@@ -88,7 +82,8 @@ export interface ChatView {
   retentionOf(conversation: ConversationId): RetentionData | undefined;
   /** Whether `retain` would change something. */
   isRetentionDue(conversation: ConversationId, defaultMs: number | null, clusterMs: number): boolean;
-  frozenHistory(): FrozenHistory;
+  /** Takes time for each conversation and member, and memory for them and for what changes later. */
+  frozen(): FrozenState;
   groupByName(name: string): GroupView | undefined;
   /** The same, without groups that are hidden from the account. */
   groupFor(account: AccountId | null, name: string): GroupView | undefined;

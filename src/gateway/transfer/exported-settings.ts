@@ -1,39 +1,32 @@
-/** The lines of an export for profiles, topics, pins, followers, preferences and origins. Their rows are immutable: a reference is a copy. */
-import { groupMark } from '../../base/addresses.ts';
+/** The lines of an export for profiles, topics, pins, followers, preferences and origins. */
 import { CodedError } from '../../base/errors.ts';
 import { pictureStream } from '../../chat/accounts/profiles.ts';
+import type { FrozenState } from '../../chat/vocabulary/frozen-state.ts';
 import type { ConversationDetails } from '../../chat/vocabulary/group-types.ts';
 import type { Origin } from '../../chat/vocabulary/import-types.ts';
-import type { Preferences, ProfileData } from '../../chat/vocabulary/profile-types.ts';
 import type { Thread } from '../../chat/vocabulary/thread-types.ts';
-import type { AccountId, ConversationId } from '../../chat/vocabulary/types.ts';
-import type { ChatView } from '../../chat/vocabulary/view.ts';
+import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { StateStore } from '../../store/state-store.ts';
+import type { ExportedAccounts } from './exported-accounts.ts';
 import type { ExportLine } from './file-exporter.ts';
 
 export interface ConversationSettings {
   readonly details: ConversationDetails;
-  readonly preferences: readonly (Preferences & { readonly account: AccountId })[];
+  readonly threads: readonly Thread[];
+  readonly preferences: ReturnType<FrozenState['preferencesIn']>;
 }
 
+/** Accounts that are not exported are left out of lists, and are null elsewhere. */
 export class ExportedSettings {
-  readonly originLines: readonly ExportLine[];
-  readonly #view: ChatView;
-  readonly #uuids: ReadonlyMap<AccountId, string>;
-  readonly #profiles: readonly ProfileData[];
+  readonly #accounts: ExportedAccounts;
 
-  /** `uuids`: of the exported accounts. Other accounts are left out of lists, and are null elsewhere. */
-  constructor(view: ChatView, uuids: ReadonlyMap<AccountId, string>) {
-    this.#view = view;
-    this.#uuids = uuids;
-    this.#profiles = Array.from(uuids.keys(), (account) => view.profiles.of(account));
-    const origins = [...view.imports.origins()].sort((a, b) => (a.origin < b.origin ? -1 : 1));
-    this.originLines = origins.map((origin) => this.#originLine(origin));
+  constructor(accounts: ExportedAccounts) {
+    this.#accounts = accounts;
   }
 
   async *profileLines(store: Pick<StateStore, 'readStream'>): AsyncGenerator<ExportLine, void, void> {
-    for (const { account, statusText, statusEmoji, quietUntilMs, picture: version } of this.#profiles) {
-      if (statusText === '' && statusEmoji === '' && quietUntilMs === 0 && version === 0) continue;
+    for (const { account, statusText, statusEmoji, quietUntilMs, picture: version } of this.#accounts
+      .profiles) {
       const [found] =
         version === 0 ? [] : await store.readStream(pictureStream(version), { from: 1, to: 1, limit: 1 });
       if (version !== 0 && found === undefined)
@@ -41,7 +34,7 @@ export class ExportedSettings {
       const picture = new TextDecoder().decode(found?.record);
       yield {
         kind: 'profile',
-        account: this.#nameOf(account),
+        account: this.#accounts.uuidOf(account),
         statusText,
         statusEmoji,
         quietUntilMs,
@@ -50,21 +43,9 @@ export class ExportedSettings {
     }
   }
 
-  capture(conversation: ConversationId, members: readonly AccountId[]): ConversationSettings {
-    const { details, preferences } = this.#view;
-    return {
-      details: details.of(conversation),
-      preferences: members.flatMap((account) => {
-        const own = preferences.of(account, conversation);
-        return own === undefined ? [] : [{ ...own, account }];
-      }),
-    };
-  }
-
   /** They follow the conversation's messages. */
   *linesOf(
-    { details, preferences }: ConversationSettings,
-    threads: readonly Thread[],
+    { details, threads, preferences }: ConversationSettings,
     conversation: string | readonly string[],
   ): Generator<ExportLine, void, void> {
     const { topic, topicMs, description } = details;
@@ -74,41 +55,37 @@ export class ExportedSettings {
         kind: 'details',
         conversation,
         topic,
-        topicBy: this.#nameOf(details.topicBy),
+        topicBy: this.#accounts.uuidOf(details.topicBy),
         topicMs,
         description,
         moderators,
       };
     }
     for (const { sequence, by, pinnedMs } of details.pins)
-      yield { kind: 'pin', conversation, sequence, by: this.#nameOf(by), pinnedMs };
+      yield { kind: 'pin', conversation, sequence, by: this.#accounts.uuidOf(by), pinnedMs };
     for (const thread of threads) {
       const followers = this.#byName(thread.followers).map(([account, { read }]) => ({ account, read }));
       if (followers.length > 0) yield { kind: 'thread', conversation, sequence: thread.root, followers };
     }
-    for (const [account, { notify, favourite, section, hiddenAt, unreadFrom }] of this.#byName(preferences)) {
+    for (const [account, own] of this.#byName(preferences)) {
+      const { notify, favourite, section, hiddenAt, unreadFrom } = own.preferences;
       yield { kind: 'preferences', conversation, account, notify, favourite, section, hiddenAt, unreadFrom };
     }
   }
 
-  #originLine({ origin, account, conversation: id, members }: Origin): ExportLine {
-    const group = this.#view.conversation(id);
-    const conversation = group?.kind === 'group' ? groupMark + group.name : null;
+  /** `conversation`: the name of the origin's group, if it has one. */
+  originLine({ origin, account, members }: Origin, conversation: string | null): ExportLine {
     return {
       kind: 'origin',
       origin,
-      account: this.#nameOf(account),
+      account: this.#accounts.uuidOf(account),
       conversation,
       members: this.#namesOf(members),
     };
   }
 
-  #nameOf(account: AccountId): string | null {
-    return this.#uuids.get(account) ?? null;
-  }
-
   #namesOf(accounts: readonly AccountId[]): readonly string[] {
-    return accounts.flatMap((account) => this.#nameOf(account) ?? []);
+    return accounts.flatMap((account) => this.#accounts.uuidOf(account) ?? []);
   }
 
   /** Sorted by UUID, since ids differ between clusters. */

@@ -1,29 +1,32 @@
 /**
- * Exports the whole chat as the records of docs/export.md, all of one log index: rows in memory are copied at once, and messages read
- * afterwards up to the copied ends of their conversations. Accounts are named by UUID, deleted accounts and guests by a number in order of
- * appearance, and conversations by name, so that clusters with the same content give the same text.
+ * Exports the whole chat as the records of docs/export.md, all of one log index: the state in memory is frozen at once, and messages are read
+ * afterwards up to the frozen ends of their conversations. No line has an id, so that clusters with the same content give the same text.
  */
 import { groupMark } from '../../base/addresses.ts';
+import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
+import { inSlices } from '../../base/slices.ts';
 import { decodeAmendment } from '../../chat/codecs/amendment-codec.ts';
 import { decodeMessage } from '../../chat/codecs/message-codec.ts';
 import { amendmentStream } from '../../chat/conversations/amendments.ts';
 import { lobbyId } from '../../chat/conversations/conversation.ts';
 import type { AmendedMessage } from '../../chat/vocabulary/amendment-types.ts';
 import type { FileDescription } from '../../chat/vocabulary/file-types.ts';
+import type { FrozenConversation, FrozenState } from '../../chat/vocabulary/frozen-state.ts';
+import type { Origin } from '../../chat/vocabulary/import-types.ts';
 import type {
-  Account,
   AccountId,
   ConversationId,
   MembershipData,
   Message,
   MessageBody,
+  ReceiptData,
 } from '../../chat/vocabulary/types.ts';
-import type { ChatView, ConversationView, FrozenHistory, GroupView } from '../../chat/vocabulary/view.ts';
+import type { ChatView, GroupView } from '../../chat/vocabulary/view.ts';
 import { deletedMessageText } from '../../protocol/requests.ts';
 import type { StateStore } from '../../store/state-store.ts';
-import { uuidFromName } from '../secrets/identifiers.ts';
-import { type ConversationSettings, ExportedSettings } from './exported-settings.ts';
+import { ExportedAccounts } from './exported-accounts.ts';
+import { ExportedSettings } from './exported-settings.ts';
 import { type ExportLine, type FileSource, fileLines } from './file-exporter.ts';
 
 export const exportVersion = 1;
@@ -31,117 +34,127 @@ export const exportVersion = 1;
 const pageRecords = 256;
 const cutShort = 'A conversation was deleted while it was exported: try again.';
 
-interface Captured {
-  readonly id: ConversationId;
-  readonly firstSequence: number;
-  /** Retention that was set for the conversation; null: the default. */
-  readonly ageMs: number | null;
-  readonly lastSequence: number;
-  readonly memberships: readonly MembershipData[];
-  readonly settings: ConversationSettings;
-}
-
-type Receipts = ReturnType<ChatView['allReceiptsOf']>;
+type GroupHead = ReturnType<typeof headOf>;
 
 export class Exporter {
-  readonly #view: ChatView;
   readonly #store: Pick<StateStore, 'readStream'>;
   readonly #files: FileSource | null;
+  readonly #clock: Pick<Clock, 'after'>;
   /** Manifests whose content was written. */
   readonly #written = new Set<string>();
-  readonly #accounts: readonly Account[];
-  readonly #uuids: ReadonlyMap<AccountId, string>;
+  readonly #state: FrozenState;
+  readonly #accounts: ExportedAccounts;
   readonly #settings: ExportedSettings;
-  readonly #history: FrozenHistory;
-  /** Names given to deleted accounts, in order of appearance. */
-  readonly #deleted = new Map<AccountId, string>();
-  readonly #formerUuids: ReadonlyMap<AccountId, string>;
-  /** UUID of the cluster's oldest account, deleted or not: unique to the cluster and constant. */
-  readonly #seed: string;
-  /** Member names of the direct conversations that were written. */
-  readonly #directs = new Map<ConversationId, readonly string[]>();
+  /** Parallel to the frozen groups. */
+  readonly #groups: readonly GroupHead[];
+  readonly #origins: Iterable<Origin>;
 
-  /** Use one instance per export. `files` null: without the content of files. */
-  constructor(view: ChatView, store: Pick<StateStore, 'readStream'>, files: FileSource | null) {
-    this.#view = view;
+  /** Freezes the state: create it after a read barrier, for one export. `files` null: without the content of files. */
+  constructor(
+    view: ChatView,
+    store: Pick<StateStore, 'readStream'>,
+    files: FileSource | null,
+    clock: Pick<Clock, 'after'>,
+  ) {
     this.#store = store;
     this.#files = files;
-    this.#history = view.frozenHistory();
-    this.#accounts = view.accounts().filter(({ kind }) => kind !== 'guest');
-    this.#uuids = new Map(this.#accounts.map(({ id, uuid }) => [id, uuid]));
-    this.#settings = new ExportedSettings(view, this.#uuids);
-    this.#formerUuids = new Map([...view.formerAccounts()].map(({ account, uuid }) => [account, uuid]));
-    this.#seed = oldestOf([...this.#uuids, ...this.#formerUuids]);
+    this.#clock = clock;
+    this.#state = view.frozen();
+    this.#accounts = new ExportedAccounts(view);
+    this.#settings = new ExportedSettings(this.#accounts);
+    this.#groups = view.groups().map(headOf);
+    this.#origins = view.imports.origins();
   }
 
-  /**
-   * Exports the state at the time of the call. Call it after a read barrier. Rejects with `CodedError` BUSY when a conversation is deleted
-   * meanwhile.
-   */
-  lines(): AsyncGenerator<ExportLine, void, void> {
-    const view = this.#view;
-    const heads = this.#accounts.map((account) => this.#accountLine(account));
-    const groups = view
-      .groups()
-      .map((group) => ({ group: this.#groupLine(group), ...this.#capture(group, [...group.members()]) }));
-    const lobby = view.conversation(lobbyId);
-    const common = lobby === undefined ? [] : [this.#capture(lobby, [...this.#uuids.keys()])];
-    const directs = this.#captureDirects();
-    const receipts = this.#accounts.flatMap(({ id }) => view.allReceiptsOf(id));
-    return this.#write(heads, groups, common, directs, receipts);
-  }
-
-  async *#write(
-    heads: readonly ExportLine[],
-    groups: readonly (Captured & { readonly group: ExportLine })[],
-    lobby: readonly Captured[],
-    directs: readonly (readonly Captured[])[],
-    receipts: Receipts,
-  ): AsyncGenerator<ExportLine, void, void> {
+  /** Rejects with `CodedError` BUSY when a conversation is deleted meanwhile. */
+  async *lines(): AsyncGenerator<ExportLine, void, void> {
+    const accounts = this.#accounts;
+    const { groups, lobby } = this.#state;
     yield { kind: 'conclave-export', version: exportVersion };
-    yield* heads;
+    yield* accounts.lines(this.#clock);
     yield* this.#settings.profileLines(this.#store);
-    for (const { group, ...captured } of groups) {
-      yield group;
-      yield* this.#shared(captured, `${groupMark}${String(group.name)}`);
+    const groupNames = new Map<ConversationId, string>();
+    for (const [position, head] of this.#groups.entries()) {
+      const group = groups.at(position);
+      groupNames.set(group.id, groupMark + head.name);
+      yield this.#groupLine(head, group);
+      yield* this.#shared(group, groupMark + head.name);
     }
-    for (const captured of lobby) yield* this.#shared(captured, groupMark + lobbyId);
-    for (const own of directs) {
-      for (const captured of this.#inOrder(own)) yield* this.#direct(captured);
-    }
-    for (const receipt of receipts) yield* this.#receipt(receipt);
-    yield* this.#settings.originLines;
+    const readers = lobby.memberships.toSorted(
+      (a, b) => accounts.positionOf(a.account) - accounts.positionOf(b.account),
+    );
+    yield* this.#shared({ ...lobby, memberships: readers }, groupMark + lobbyId);
+    yield* this.#directs();
+    for (const origin of this.#origins)
+      yield this.#settings.originLine(origin, groupNames.get(origin.conversation) ?? null);
     // Marks the export as complete.
     yield { kind: 'end' };
   }
 
-  async *#shared(captured: Captured, name: string): AsyncGenerator<ExportLine, void, void> {
-    for (const membership of captured.memberships) {
-      yield { kind: 'member', conversation: name, ...this.#membership(membership) };
+  async *#shared(conversation: FrozenConversation, name: string): AsyncGenerator<ExportLine, void, void> {
+    for (const membership of conversation.memberships) {
+      if (this.#accounts.has(membership.account))
+        yield { kind: 'member', conversation: name, ...this.#membership(membership) };
     }
-    yield* this.#messages(captured, name);
+    yield* this.#messages(conversation, name);
   }
 
-  async *#direct(captured: Captured): AsyncGenerator<ExportLine, void, void> {
-    if (this.#directs.has(captured.id)) return;
-    const ends = endsOf(captured.id);
-    for (const end of ends) yield* this.#introduce(end);
-    const names = ends.map((end) => this.#nameOf(end)).sort();
-    this.#directs.set(captured.id, names);
-    const places = captured.memberships
+  /** Each conversation stands with its first exported member. The receipts follow. */
+  async *#directs(): AsyncGenerator<ExportLine, void, void> {
+    const { directs } = this.#state;
+    const accounts = this.#accounts;
+    // Linked lists of positions, one for each account.
+    const first = new Int32Array(accounts.count + 1).fill(-1);
+    const next = new Int32Array(directs.ids.length);
+    for await (const slice of inSlices(directs.ids.keys(), this.#clock)) {
+      for (const position of slice) {
+        const members = directs.at(position).memberships.map(({ account }) => accounts.positionOf(account));
+        const holder = Math.min(accounts.count, ...members);
+        next[position] = first[holder] ?? -1;
+        first[holder] = position;
+      }
+    }
+    const awaited = new Set(accounts.receipts.map(({ conversation }) => conversation));
+    const namesOfAwaited = new Map<ConversationId, readonly string[]>();
+    for (const head of first.subarray(0, accounts.count)) {
+      const own: number[] = [];
+      for (let position = head; position >= 0; position = next[position] ?? -1) own.push(position);
+      for (const position of this.#inOrder(own)) {
+        const direct = directs.at(position);
+        const names = yield* this.#direct(direct);
+        if (awaited.has(direct.id)) namesOfAwaited.set(direct.id, names);
+      }
+    }
+    for (const receipt of accounts.receipts) {
+      const names = namesOfAwaited.get(receipt.conversation);
+      if (names !== undefined) yield this.#receiptLine(receipt, names);
+    }
+  }
+
+  /** Returns the names of its ends. */
+  async *#direct(direct: FrozenConversation): AsyncGenerator<ExportLine, readonly string[], void> {
+    const accounts = this.#accounts;
+    const ends = endsOf(direct.id);
+    for (const end of ends) yield* accounts.introduce(end);
+    const names = ends.map((end) => accounts.nameOf(end)).sort();
+    const places = direct.memberships
+      .filter(({ account }) => accounts.has(account))
       .map((membership) => this.#membership(membership))
       .sort((a, b) => (a.account < b.account ? -1 : 1));
     yield { kind: 'direct', ends: names, places };
-    yield* this.#messages(captured, names);
+    yield* this.#messages(direct, names);
+    return names;
   }
 
   async *#messages(
-    captured: Captured,
+    { id, firstSequence, lastSequence, memberships }: FrozenConversation,
     conversation: string | readonly string[],
   ): AsyncGenerator<ExportLine, void, void> {
-    const { id, firstSequence, lastSequence, ageMs, settings } = captured;
-    const timePeaks = new Set(settings.details.timePeaks);
-    const threads = this.#history.threadsIn(id);
+    const state = this.#state;
+    const ageMs = state.retentionOf(id)?.ageMs ?? null;
+    const details = state.detailsOf(id);
+    const timePeaks = new Set(details.timePeaks);
+    const threads = state.threadsIn(id);
     const threadReplies = new Set(threads.flatMap(({ replies }) => replies));
     if (ageMs !== null || firstSequence > 1)
       yield { kind: 'kept', conversation, ageMs, first: firstSequence };
@@ -152,11 +165,13 @@ export class Exporter {
         throw new CodedError('BUSY', cutShort);
       }
       for (const { sequence, record } of records) {
-        const amended = this.#history.amended(id, sequence);
+        const amended = state.amended(id, sequence);
         const sent = decodeMessage(id, sequence, record);
         const message = amended === undefined ? sent : await this.#present(sent, amended);
-        yield* this.#introduce(message.from);
-        if (message.to !== null) yield* this.#introduce(message.to);
+        for (const end of [message.from, message.to]) {
+          // Checked here, since delegating to a generator costs several promises.
+          if (end !== null && !this.#accounts.has(end)) yield* this.#accounts.introduce(end);
+        }
         if (message.body.kind === 'file') yield* this.#content(message.body.file);
         const line = this.#messageLine(message, conversation);
         yield {
@@ -167,7 +182,11 @@ export class Exporter {
         if (amended !== undefined) yield* this.#amended(amended, conversation);
       }
     }
-    yield* this.#settings.linesOf(settings, threads, conversation);
+    const members = new Set(memberships.map(({ account }) => account));
+    const preferences = state
+      .preferencesIn(id)
+      .filter(({ account }) => id === lobbyId || members.has(account));
+    yield* this.#settings.linesOf({ details, threads, preferences }, conversation);
   }
 
   /** The message as it was when the export began, without deleted text. */
@@ -186,10 +205,10 @@ export class Exporter {
     { sequence, isDeleted: deleted, editedMs, reactions: given }: AmendedMessage,
     conversation: string | readonly string[],
   ): Generator<ExportLine, void, void> {
-    for (const account of given.flatMap(({ accounts }) => accounts)) yield* this.#introduce(account);
+    for (const account of given.flatMap(({ accounts }) => accounts)) yield* this.#accounts.introduce(account);
     const reactions = given.map(({ reaction, accounts }) => ({
       reaction,
-      accounts: accounts.map((account) => this.#nameOf(account)),
+      accounts: accounts.map((account) => this.#accounts.nameOf(account)),
     }));
     yield { kind: 'amended', conversation, sequence, deleted, editedMs, reactions };
   }
@@ -201,109 +220,35 @@ export class Exporter {
     yield* fileLines(this.#files, manifest);
   }
 
-  *#receipt(receipt: Receipts[number]): Generator<ExportLine, void, void> {
-    const conversation = this.#directs.get(receipt.conversation);
-    if (conversation === undefined) return;
+  #receiptLine(receipt: ReceiptData, conversation: readonly string[]): ExportLine {
     const { number, sequence, due } = receipt;
-    const [from, to] = [this.#nameOf(receipt.from), this.#nameOf(receipt.to)];
-    yield { kind: 'receipt', from, number, to, conversation, sequence, due };
+    const [from, to] = [this.#accounts.nameOf(receipt.from), this.#accounts.nameOf(receipt.to)];
+    return { kind: 'receipt', from, number, to, conversation, sequence, due };
   }
 
-  /** Numbers a deleted account at its first appearance. */
-  *#introduce(account: AccountId): Generator<ExportLine, void, void> {
-    if (this.#uuids.has(account) || this.#deleted.has(account)) return;
-    const name = `deleted-${this.#deleted.size + 1}`;
-    this.#deleted.set(account, name);
-    const uuid = this.#formerUuids.get(account) ?? uuidFromName(this.#seed, String(account));
-    yield { kind: 'deleted-account', account: name, uuid };
-  }
-
-  #nameOf(account: AccountId): string {
-    return this.#uuids.get(account) ?? this.#deleted.get(account) ?? 'deleted';
-  }
-
-  /** Orders conversations by the other member: accounts by UUID, then deleted accounts by number, then unnumbered ones by id. */
-  #inOrder(own: readonly Captured[]): readonly Captured[] {
-    const rank = ({ id }: Captured): readonly [number, string | number] => {
-      const deleted = endsOf(id).find((end) => !this.#uuids.has(end));
-      if (deleted === undefined)
-        return [
-          0,
-          endsOf(id)
-            .map((end) => this.#nameOf(end))
-            .sort()
-            .join(' '),
-        ];
-      const number = this.#deleted.get(deleted)?.slice('deleted-'.length);
-      return number === undefined ? [2, deleted] : [1, Number(number)];
+  /** Orders direct conversations by the other member: accounts by UUID, then deleted accounts by number, then unnumbered ones by id. */
+  #inOrder(positions: readonly number[]): readonly number[] {
+    const accounts = this.#accounts;
+    const rank = (ends: readonly AccountId[]): readonly [number, string | number] => {
+      const deleted = ends.find((end) => !accounts.has(end));
+      const names = ends.map((end) => accounts.nameOf(end));
+      if (deleted === undefined) return [0, names.sort().join(' ')];
+      const number = accounts.numberOf(deleted);
+      return number === undefined ? [2, deleted] : [1, number];
     };
-    return [...own]
-      .map((captured) => ({ captured, rank: rank(captured) }))
+    return positions
+      .map((position) => ({ position, rank: rank(endsOf(this.#state.directs.ids[position] ?? '')) }))
       .sort((a, b) => a.rank[0] - b.rank[0] || (a.rank[1] < b.rank[1] ? -1 : 1))
-      .map(({ captured }) => captured);
-  }
-
-  /** Those of each account; both members share one copy. */
-  #captureDirects(): readonly (readonly Captured[])[] {
-    const copies = new Map<ConversationId, Captured>();
-    return this.#accounts.map(({ id }) =>
-      this.#view
-        .conversationsOf(id)
-        .filter((conversation) => conversation.kind === 'direct')
-        .map((direct) => {
-          const copy = copies.get(direct.id) ?? this.#capture(direct, direct.members);
-          copies.set(direct.id, copy);
-          return copy;
-        }),
-    );
-  }
-
-  /** Copies the conversation's rows, with the memberships of exported accounts. */
-  #capture(conversation: ConversationView, members: readonly AccountId[]): Captured {
-    const memberships: MembershipData[] = [];
-    for (const member of members) {
-      const membership = conversation.membership(member);
-      if (membership === undefined || !this.#uuids.has(member)) continue;
-      const { account, joinedIndex, joinedBehind, delivered, read, outOfOrderAcks } = membership;
-      memberships.push({
-        account,
-        joinedIndex,
-        joinedBehind,
-        delivered,
-        read,
-        outOfOrderAcks: [...outOfOrderAcks],
-      });
-    }
-    const { id, firstSequence, lastSequence } = conversation;
-    const ageMs = this.#view.retentionOf(id)?.ageMs ?? null;
-    const settings = this.#settings.capture(id, members);
-    return { id, firstSequence, lastSequence, ageMs, memberships, settings };
-  }
-
-  #accountLine(account: Account): ExportLine {
-    const { kind, uuid, name, displayName, email, passwordHash, createdMs } = account;
-    const sent = this.#view.sentBy(account.id);
-    return {
-      kind: 'account',
-      account: uuid,
-      accountKind: kind,
-      name,
-      displayName,
-      email,
-      passwordHash,
-      createdMs,
-      sent,
-      ...(this.#view.isDisabled(account.id) ? { disabled: true } : {}),
-    };
+      .map(({ position }) => position);
   }
 
   /** Guests are not exported: their groups go to the member who would inherit them. */
-  #groupLine(group: GroupView): ExportLine {
-    const { name, alias, owner, passwordHash, createdMs, address, visibility } = group;
-    const heir = [owner, ...(owner === null ? [] : group.members())].find(
-      (account) => account !== null && this.#uuids.has(account),
+  #groupLine(head: GroupHead, { memberships }: FrozenConversation): ExportLine {
+    const { name, alias, owner, passwordHash, createdMs, address, visibility } = head;
+    const heir = [owner, ...(owner === null ? [] : memberships.map(({ account }) => account))].find(
+      (account) => account !== null && this.#accounts.has(account),
     );
-    const holder = heir == null ? null : this.#nameOf(heir);
+    const holder = heir == null ? null : this.#accounts.nameOf(heir);
     const alsoCalled = alias === null ? {} : { alias };
     // A kind of its own: an older version would ignore a new field and import the group as public.
     const kind = visibility === 'public' ? 'group' : `${visibility}-group`;
@@ -311,17 +256,23 @@ export class Exporter {
   }
 
   #membership({ account, joinedBehind, delivered, read, outOfOrderAcks }: MembershipData) {
-    return { account: this.#nameOf(account), joinedBehind, delivered, read, singles: [...outOfOrderAcks] };
+    return {
+      account: this.#accounts.nameOf(account),
+      joinedBehind,
+      delivered,
+      read,
+      singles: [...outOfOrderAcks],
+    };
   }
 
   #messageLine(message: Message, conversation: string | readonly string[]): ExportLine {
     const { sequence, from, to, number, replyTo, body, sentMs } = message;
-    const receiver = to === null ? null : this.#nameOf(to);
+    const receiver = to === null ? null : this.#accounts.nameOf(to);
     return {
       kind: 'message',
       conversation,
       sequence,
-      from: this.#nameOf(from),
+      from: this.#accounts.nameOf(from),
       to: receiver,
       number,
       replyTo,
@@ -338,11 +289,9 @@ function exportedBody(body: MessageBody): MessageBody {
   return { kind, text, ...(via === undefined ? {} : { via }), ...(manner === undefined ? {} : { manner }) };
 }
 
-/** UUID of the account with the lowest id. */
-function oldestOf(accounts: readonly (readonly [AccountId, string])[]): string {
-  let oldest: readonly [AccountId, string] = [Number.POSITIVE_INFINITY, ''];
-  for (const account of accounts) if (account[0] < oldest[0]) oldest = account;
-  return oldest[1];
+/** Groups are mutable. */
+function headOf({ name, alias, owner, passwordHash, createdMs, address, visibility }: GroupView) {
+  return { name, alias, owner, passwordHash, createdMs, address, visibility };
 }
 
 /** Both accounts of a direct conversation, from its id; the same one twice in a conversation with oneself. */

@@ -79,36 +79,37 @@ export class Inventory {
     this.#rules = rules;
   }
 
-  /** Throws CodedError UNAVAILABLE during an upgrade. */
-  directory(): readonly DirectoryLine[] {
+  /** Can be read over several turns. Throws CodedError UNAVAILABLE during an upgrade. */
+  directory(): Iterable<DirectoryLine> {
     const view = this.#view;
     if (view.format > 0 && view.format < requiredFormat)
       throw new CodedError('UNAVAILABLE', 'Upgrade all nodes before this import.');
-    return [
-      { kind: 'rules', names: this.#rules.names },
-      ...view.accounts().map((account): DirectoryLine => {
-        const { id, uuid, name, email } = account;
-        return { kind: 'account', id, uuid, name, email, state: this.#stateOf(account) };
-      }),
-      ...Array.from(
-        view.formerAccounts(),
-        (former): DirectoryLine => ({ kind: 'deleted-account', ...former }),
-      ),
-      ...view.groups().map((group): DirectoryLine => {
-        const { id, name, alias, createdMs, visibility, passwordHash } = group;
-        return {
-          kind: 'group',
-          id,
-          name,
-          alias,
-          createdMs,
-          visibility,
-          hasPassword: passwordHash !== null,
-          members: [...group.members()],
-        };
-      }),
-      ...Array.from(view.imports.origins(), (origin): DirectoryLine => ({ kind: 'origin', ...origin })),
-    ];
+    return this.#lines(
+      [...view.accounts()],
+      [...view.formerAccounts()],
+      view.groups(),
+      view.imports.origins(),
+    );
+  }
+
+  *#lines(
+    accounts: readonly Account[],
+    deleted: ReturnType<ChatView['formerAccounts']>,
+    groups: readonly GroupView[],
+    origins: Iterable<Origin>,
+  ): Generator<DirectoryLine> {
+    yield { kind: 'rules', names: this.#rules.names };
+    for (const account of accounts) {
+      const { id, uuid, name, email } = account;
+      yield { kind: 'account', id, uuid, name, email, state: this.#stateOf(account) };
+    }
+    for (const former of deleted) yield { kind: 'deleted-account', ...former };
+    for (const group of groups) {
+      const { id, name, alias, createdMs, visibility, passwordHash } = group;
+      const [hasPassword, members] = [passwordHash !== null, [...group.members()]];
+      yield { kind: 'group', id, name, alias, createdMs, visibility, hasPassword, members };
+    }
+    for (const origin of origins) yield { kind: 'origin', ...origin };
   }
 
   /** One page for each question, in their order. */

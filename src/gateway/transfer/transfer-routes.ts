@@ -1,6 +1,7 @@
 /** `/admin/export` and `/admin/import`, for operators. */
 
 import { Readable } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Static, Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { encodeJsonLines } from '../../base/json-lines.ts';
@@ -44,7 +45,7 @@ export function addTransferRoutes(scope: FastifyInstance, options: TransferRoute
   );
   const sendLines = (reply: FastifyReply, lines: Lines): FastifyReply => {
     // Buffers by bytes rather than lines, which hold up to half a megabyte.
-    const stream = Readable.from(encodeJsonLines(lines), { objectMode: false });
+    const stream = Readable.from(inTurns(encodeJsonLines(lines)), { objectMode: false });
     stream.on('error', (error) => logger.warn({ cause: error.message }, 'an export ended early'));
     return reply.type('application/x-ndjson; charset=utf-8').send(stream);
   };
@@ -71,4 +72,12 @@ export function addTransferRoutes(scope: FastifyInstance, options: TransferRoute
       return sendLines(reply, newExporter(request.query.files !== 'no').lines());
     },
   );
+}
+
+/** A fast reader never makes the stream wait, and lines from memory would then hold up requests and heartbeats. */
+async function* inTurns(pieces: AsyncIterable<string>): AsyncGenerator<string, void, void> {
+  for await (const piece of pieces) {
+    yield piece;
+    await nextTurn();
+  }
 }

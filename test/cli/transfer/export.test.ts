@@ -1,9 +1,11 @@
 /** Export followed by import yields the same state, whatever the account ids. */
 import t from 'tap';
+import { systemClock } from '../../../src/base/system-clock.ts';
 import { Exporter } from '../../../src/gateway/transfer/exporter.ts';
 import type { ExportLine } from '../../../src/gateway/transfer/file-exporter.ts';
 import { retentionDue, said, textTo, World } from '../../chat/support/world.ts';
 import { exported, importInto, storeOf } from '../../harness/transfer.ts';
+import { RandomHistory } from './support/random-history.ts';
 
 /** Contains every kind of exported record, with two deleted accounts. */
 function populatedWorld(): World {
@@ -101,26 +103,40 @@ t.test('export: contains the current text of edited messages and no deleted mess
   );
 });
 
-t.test('export: amendments and replies that come while it is written are not part of it', async (t) => {
-  const world = populatedWorld();
-  const [message] = world.history(world.machine.groupByName('open')?.id ?? '');
-  if (message === undefined) throw new Error('a message');
-  const reply = () =>
-    said(
-      world.raw(
-        { ...textTo('#open', 'more'), replyTo: 1, thread: { rootAuthor: message.from, mentioned: [] } },
-        message.from,
-      ),
-    );
-  t.equal(reply(), 'sent');
-  const before = await exported(world);
-  const writing = new Exporter(world.machine, storeOf(world), null).lines();
-  reply();
-  world.raw({ kind: 'react', message, reaction: '🎉', present: true }, message.from);
-  const lines: ExportLine[] = [];
-  for await (const line of writing) lines.push(line);
-  t.strictSame(lines, before);
-  t.match(JSON.stringify(await exported(world)), /🎉/);
+t.test('export: what changes while it is written is not part of it', async (t) => {
+  const kinds = new Set<unknown>();
+  for (let seed = 1; seed <= 10; seed++) {
+    const history = new RandomHistory(seed);
+    const { world } = history;
+    for (let step = 0; step < 600; step++) history.step(true);
+    const before = await exported(world);
+    const writing = new Exporter(world.machine, storeOf(world), null, systemClock).lines();
+    for (let step = 0; step < 100; step++) history.step(false);
+    const lines: ExportLine[] = [];
+    for await (const line of writing) {
+      lines.push(line);
+      kinds.add(line.kind);
+      history.step(false);
+    }
+    t.equal(JSON.stringify(lines), JSON.stringify(before), `seed ${seed}`);
+    t.not(JSON.stringify(await exported(world)), JSON.stringify(before));
+  }
+  const rare = [
+    'receipt',
+    'preferences',
+    'pin',
+    'thread',
+    'amended',
+    'details',
+    'kept',
+    'profile',
+    'deleted-account',
+  ];
+  t.strictSame(
+    rare.filter((kind) => !kinds.has(kind)),
+    [],
+    'the histories have all kinds of lines',
+  );
 });
 
 t.test(

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import t, { type Test } from 'tap';
 import { CodedError } from '../../../src/base/errors.ts';
+import { systemClock } from '../../../src/base/system-clock.ts';
 import { decodeStream } from '../../../src/base/text-decoding.ts';
 import { encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import { maxLineChars, textLines } from '../../../src/cli/transfer/input/text.ts';
@@ -40,7 +41,7 @@ async function startCluster(t: Test): Promise<TestCluster> {
 
 async function linesOf({ engine, files }: TestNode, withFiles = true): Promise<readonly Line[]> {
   const lines: Line[] = [];
-  const exporter = new Exporter(engine.machine, engine.store, withFiles ? files.reader : null);
+  const exporter = new Exporter(engine.machine, engine.store, withFiles ? files.reader : null, systemClock);
   // Serialized, as in an export file.
   for await (const line of exporter.lines()) lines.push(JSON.parse(JSON.stringify(line)));
   return lines;
@@ -171,7 +172,8 @@ t.test('export: marks an unreadable chunk in its place, and exports the rest', a
   const read = (wanted: string) =>
     wanted === chunk ? Promise.reject(new CodedError('UNAVAILABLE')) : files.reader.read(wanted);
   const lines: Line[] = [];
-  for await (const line of new Exporter(engine.machine, engine.store, { read }).lines()) lines.push(line);
+  for await (const line of new Exporter(engine.machine, engine.store, { read }, systemClock).lines())
+    lines.push(line);
   t.same(kindsOf(lines, 'unreadable'), [{ kind: 'unreadable', manifest: address, place: 0 }]);
   t.equal(lines.length, before.length);
 });

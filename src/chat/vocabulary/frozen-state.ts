@@ -1,0 +1,37 @@
+/** The conversations at one log index, for readers that take many turns. Later entries do not affect them. */
+import type { AmendedMessage } from './amendment-types.ts';
+import type { ConversationDetails } from './group-types.ts';
+import type { Preferences } from './profile-types.ts';
+import type { RetentionData } from './retention-types.ts';
+import type { Thread } from './thread-types.ts';
+import type { AccountId, ConversationId, MembershipData } from './types.ts';
+
+export interface FrozenConversation {
+  readonly id: ConversationId;
+  readonly firstSequence: number;
+  readonly lastSequence: number;
+  /** Those of a group are in order of joining. */
+  readonly memberships: readonly MembershipData[];
+}
+
+/** Decodes a conversation each time it is asked for. */
+export interface FrozenList {
+  readonly ids: readonly ConversationId[];
+  at(position: number): FrozenConversation;
+}
+
+export interface FrozenState {
+  /** In the order of `ChatView.groups`. */
+  readonly groups: FrozenList;
+  readonly lobby: FrozenConversation;
+  /** Unordered. */
+  readonly directs: FrozenList;
+  amended(conversation: ConversationId, sequence: number): AmendedMessage | undefined;
+  /** Sorted by root. */
+  threadsIn(conversation: ConversationId): readonly Thread[];
+  retentionOf(conversation: ConversationId): RetentionData | undefined;
+  detailsOf(conversation: ConversationId): ConversationDetails;
+  preferencesIn(
+    conversation: ConversationId,
+  ): readonly { readonly account: AccountId; readonly preferences: Preferences }[];
+}

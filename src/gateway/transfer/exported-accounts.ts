@@ -1,0 +1,105 @@
+/** The accounts of an export: members and bearers by their UUID, deleted accounts and guests by a number in order of appearance. */
+import type { Clock } from '../../base/clock.ts';
+import { inSlices } from '../../base/slices.ts';
+import type { ProfileData } from '../../chat/vocabulary/profile-types.ts';
+import type { Account, AccountId, ReceiptData } from '../../chat/vocabulary/types.ts';
+import type { ChatView } from '../../chat/vocabulary/view.ts';
+import { uuidFromName } from '../secrets/identifiers.ts';
+import type { ExportLine } from './file-exporter.ts';
+
+export class ExportedAccounts {
+  /** Those that differ from the default. */
+  readonly profiles: ProfileData[] = [];
+  readonly receipts: ReceiptData[] = [];
+  /** Sorted by name. Accounts are immutable: a reference is a copy. */
+  readonly #accounts: readonly Account[];
+  /** Parallel to `#accounts`. */
+  readonly #sent: readonly number[];
+  readonly #disabled = new Set<AccountId>();
+  readonly #formerUuids = new Map<AccountId, string>();
+  readonly #positions = new Map<AccountId, number>();
+  /** Numbers of deleted accounts, from 1. */
+  readonly #deleted = new Map<AccountId, number>();
+  /** The cluster's oldest account, deleted or not: its UUID is unique to the cluster and constant. */
+  #oldest = { id: Number.POSITIVE_INFINITY, uuid: '' };
+
+  /** Copies what later entries could change. */
+  constructor(view: ChatView) {
+    this.#accounts = view.accounts().filter(({ kind }) => kind !== 'guest');
+    this.#sent = this.#accounts.map(({ id }) => view.sentBy(id));
+    for (const account of this.#accounts) {
+      const { id } = account;
+      const profile = view.profiles.of(id);
+      if (!isDefault(profile)) this.profiles.push(profile);
+      if (view.isDisabled(id)) this.#disabled.add(id);
+      for (const receipt of view.allReceiptsOf(id)) this.receipts.push({ ...receipt });
+      if (id < this.#oldest.id) this.#oldest = account;
+    }
+    for (const { account: id, uuid } of view.formerAccounts()) {
+      this.#formerUuids.set(id, uuid);
+      if (id < this.#oldest.id) this.#oldest = { id, uuid };
+    }
+  }
+
+  get count(): number {
+    return this.#accounts.length;
+  }
+
+  /** The methods below know the accounts whose lines were written. */
+  async *lines(clock: Pick<Clock, 'after'>): AsyncGenerator<ExportLine, void, void> {
+    for await (const slice of inSlices(this.#accounts.entries(), clock)) {
+      for (const [position, account] of slice) {
+        const { id, kind, uuid, name, displayName, email, passwordHash, createdMs } = account;
+        this.#positions.set(id, position);
+        yield {
+          kind: 'account',
+          account: uuid,
+          accountKind: kind,
+          name,
+          displayName,
+          email,
+          passwordHash,
+          createdMs,
+          sent: this.#sent[position] ?? 0,
+          ...(this.#disabled.has(id) ? { disabled: true } : {}),
+        };
+      }
+    }
+  }
+
+  has(account: AccountId): boolean {
+    return this.#positions.has(account);
+  }
+
+  /** In the order of names; `count` for an account that is not exported. */
+  positionOf(account: AccountId): number {
+    return this.#positions.get(account) ?? this.count;
+  }
+
+  /** Null for an account that is not exported. */
+  uuidOf(account: AccountId): string | null {
+    return this.#accounts[this.positionOf(account)]?.uuid ?? null;
+  }
+
+  /** Undefined unless the account is deleted and was introduced. */
+  numberOf(account: AccountId): number | undefined {
+    return this.#deleted.get(account);
+  }
+
+  nameOf(account: AccountId): string {
+    const number = this.numberOf(account);
+    return this.uuidOf(account) ?? (number === undefined ? 'deleted' : `deleted-${number}`);
+  }
+
+  /** Numbers a deleted account at its first appearance. */
+  *introduce(account: AccountId): Generator<ExportLine, void, void> {
+    if (this.has(account) || this.#deleted.has(account)) return;
+    this.#deleted.set(account, this.#deleted.size + 1);
+    const uuid = this.#formerUuids.get(account) ?? uuidFromName(this.#oldest.uuid, String(account));
+    yield { kind: 'deleted-account', account: this.nameOf(account), uuid };
+  }
+}
+
+function isDefault({ statusText, statusEmoji, quietUntilMs, picture }: ProfileData): boolean {
+  return statusText === '' && statusEmoji === '' && quietUntilMs === 0 && picture === 0;
+}
