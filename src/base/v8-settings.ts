@@ -3,7 +3,8 @@ import { runInNewContext } from 'node:vm';
 import type { Clock } from './clock.ts';
 import { MIB } from './limits.ts';
 
-const headroomBytes = 96 * MIB;
+const headroomBytes = 40 * MIB;
+const largeHeapBytes = 96 * MIB;
 const growthPercent = { min: 30, max: 300 } as const;
 const checkMs = 10_000;
 
@@ -27,7 +28,7 @@ export function keepCompiledCode(): void {
 
 /** Loading a large state leaves almost as much garbage, which a busy node would keep for minutes. Blocks the thread. */
 export function collectStartupGarbage(): void {
-  if (getHeapStatistics().used_heap_size < headroomBytes) return;
+  if (getHeapStatistics().used_heap_size < largeHeapBytes) return;
   setFlagsFromString('--expose-gc');
   runInNewContext('gc()');
 }

@@ -28,6 +28,8 @@ export interface Scan {
 export type OpenLevel = (path: string) => Database;
 
 const WRITE_BUFFER_BYTES = 8 * MIB;
+/** The least that `level` allows. An open table is mapped into memory, and holds its index there; the default of 1,000 maps 2 GiB. */
+const OPEN_FILES = 74;
 
 export const openLevelOnDisk: OpenLevel = (path) =>
   new Level<string, Buffer>(path, {
@@ -35,6 +37,7 @@ export const openLevelOnDisk: OpenLevel = (path) =>
     valueEncoding: 'buffer',
     createIfMissing: false,
     writeBufferSize: WRITE_BUFFER_BYTES,
+    maxOpenFiles: OPEN_FILES,
   });
 
 /** Errors that are not caused by damaged files. */
