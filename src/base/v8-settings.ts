@@ -3,18 +3,18 @@ import { runInNewContext } from 'node:vm';
 import type { Clock } from './clock.ts';
 import { MIB } from './limits.ts';
 
-const headroomBytes = 40 * MIB;
-const largeHeapBytes = 96 * MIB;
+const softLimitBytes = 160 * MIB;
 const growthPercent = { min: 30, max: 300 } as const;
 const checkMs = 10_000;
+const largeHeapBytes = 96 * MIB;
 
 /**
- * Lets the heap grow by about `headroomBytes` between full garbage collections. V8's own headroom is a multiple of the heap, and buffers
- * count towards it: a small heap is collected twice a second under load, and a large one grows to four times its size. V8 reads the flag
+ * Lets the heap grow to `softLimitBytes` between full garbage collections, within `growthPercent`. V8's own headroom is a multiple of the heap,
+ * and buffers count towards it: a small heap is collected often under load, and a large one grows to four times its size. V8 reads the flag
  * anew after each collection.
  */
 export function steerHeapGrowth(clock: Clock): void {
-  const percent = Math.round((100 * headroomBytes) / getHeapStatistics().used_heap_size);
+  const percent = Math.round(100 * (softLimitBytes / getHeapStatistics().used_heap_size - 1));
   setFlagsFromString(
     `--heap-growing-percent=${Math.min(growthPercent.max, Math.max(growthPercent.min, percent))}`,
   );
