@@ -20,9 +20,9 @@ export class Batch {
     this.recent = recent;
   }
 
-  /** How many messages still fit. */
+  /** How many messages still fit. Conversations count too: removing their old messages takes a query for each. */
   get remaining(): number {
-    return this.#bytes >= batchBytes
+    return this.#bytes >= batchBytes || this.progressById.size + this.#gone.length >= batchMessages
       ? 0
       : Math.max(0, batchMessages - this.#documents.length - this.#removed.length);
   }

@@ -3,6 +3,7 @@ import { endInBackground, giveWay, priorities, startInBackground } from '../base
 import type { Clock, Timer } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
+import { sliceItems } from '../base/slices.ts';
 import type { ConversationId } from '../chat/vocabulary/types.ts';
 import type { IndexAnswer, IndexOperation, IndexRequest } from './index-messages.ts';
 import type { Hit, IndexBatch, IndexProgress, IndexQuestion, SearchIndex } from './ports.ts';
@@ -46,9 +47,16 @@ export class ChildIndex implements SearchIndex {
     return this.#child?.pid ?? null;
   }
 
+  /** In pages, since an answer is parsed in one turn. */
   async readProgress(): Promise<ReadonlyMap<ConversationId, IndexProgress>> {
-    const answer = await this.#request({ kind: 'progress' });
-    return new Map(answer.kind === 'progress' ? answer.progressById : []);
+    const progressById = new Map<ConversationId, IndexProgress>();
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const answer = await this.#request({ kind: 'progress', after, limit: sliceItems });
+      const page = answer.kind === 'progress' ? answer.progressById : [];
+      for (const [id, progress] of page) progressById.set(id, progress);
+      after = page[sliceItems - 1]?.[0];
+    }
+    return progressById;
   }
 
   async write(batch: IndexBatch): Promise<void> {

@@ -17,7 +17,7 @@ function answer(request: IndexRequest): IndexAnswer {
     index ??= new indexFiles.IndexFile(path);
     switch (request.kind) {
       case 'progress':
-        return { id, kind: 'progress', progressById: index.readProgress() };
+        return { id, kind: 'progress', progressById: index.readProgress(request.after, request.limit) };
       case 'write':
         index.write(request.batch);
         return { id, kind: 'written' };

@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import sqlite, { type Database as SqliteDatabase } from 'node-sqlite3-wasm';
-import { matchOf } from './match.ts';
+import { matchOf, matchOfConversation } from './match.ts';
 import type { Hit, IndexBatch, IndexProgress, IndexQuestion, Period } from './ports.ts';
 import { indexed } from './words.ts';
 
@@ -11,7 +11,10 @@ const dayMs = 86_400_000;
 
 const unbounded = Number.MAX_SAFE_INTEGER;
 
-/** `words.ts` creates the tokens. SQLite splits them at spaces and removes case and accents. */
+/**
+ * `words.ts` creates the tokens. SQLite splits them at spaces and removes case and accents. Messages have no index by conversation: each
+ * transaction would rewrite a page of it for each conversation, and their scopes find them too.
+ */
 const schema = `
   create virtual table words using fts5(text, scope, content='', contentless_delete=1,
     tokenize="unicode61 remove_diacritics 2 categories 'L* M* N* P* S* C*'");
@@ -20,7 +23,6 @@ const schema = `
   create table message(id integer primary key, conversation integer not null, sequence integer not null,
     sent integer not null);
   create table day(start integer primary key, first_id integer not null, last_id integer not null);
-  create index message_place on message(conversation, sequence);
   pragma user_version = ${format};
 `;
 
@@ -38,10 +40,13 @@ export class IndexFile {
     this.#database = this.#open();
   }
 
-  readProgress(): readonly (readonly [string, IndexProgress])[] {
+  /** Of the conversations whose ids follow `after`, in their order. */
+  readProgress(after = '', limit = unbounded): readonly (readonly [string, IndexProgress])[] {
     return this.#replaceIfDamaged(() => {
-      this.#numbers.clear();
-      const rows = this.#database.all('select number, id, first, sequence, revision from conversation');
+      const rows = this.#database.all(
+        'select number, id, first, sequence, revision from conversation where id > ? order by id limit ?',
+        [after, limit],
+      );
       return rows.map(({ number, id, first, sequence, revision }) => {
         this.#numbers.set(String(id), Number(number));
         const progress = { first: Number(first), sequence: Number(sequence), revision: Number(revision) };
@@ -56,9 +61,9 @@ export class IndexFile {
       database.exec('begin immediate');
       try {
         for (const id of gone) this.#forget(id);
-        for (const id of removed) this.#remove(id);
+        this.#remove(removed);
         this.#insert(documents);
-        for (const [id, progress] of progressById) this.#advance(this.#number(id), progress);
+        for (const [id, progress] of progressById) this.#advance(id, progress);
         database.exec('commit');
       } catch (error) {
         this.#numbers.clear();
@@ -198,9 +203,10 @@ export class IndexFile {
     return number;
   }
 
-  #advance(number: number, { first, sequence, revision }: IndexProgress): void {
+  #advance(conversation: string, { first, sequence, revision }: IndexProgress): void {
+    const number = this.#number(conversation);
     const row = this.#database.get('select first from conversation where number = ?', [number]);
-    if (Number(row?.first) < first) this.#trim(number, first);
+    if (Number(row?.first) < first) this.#trim(conversation, first);
     this.#database.run('update conversation set first = ?, sequence = ?, revision = ? where number = ?', [
       first,
       sequence,
@@ -209,21 +215,37 @@ export class IndexFile {
     ]);
   }
 
-  /** Removes messages with lower sequence numbers. */
-  #trim(number: number, below: number): void {
-    const all = 'select id from message where conversation = ? and sequence < ?';
-    this.#database.run(`delete from words where rowid in (${all})`, [number, below]);
-    this.#database.run('delete from message where conversation = ? and sequence < ?', [number, below]);
+  /** Removes messages with lower sequence numbers, which are those with the lowest ids. */
+  #trim(conversation: string, below: number): void {
+    const statement = this.#database.prepare(
+      `select message.id as id, message.sequence as sequence from words cross join message on message.id = words.rowid
+        where words match ? and message.conversation = ? order by words.rowid`,
+    );
+    const ids: number[] = [];
+    try {
+      for (const { id, sequence } of statement.iterate([
+        matchOfConversation(conversation),
+        this.#number(conversation),
+      ])) {
+        if (Number(sequence) >= below) break;
+        ids.push(Number(id));
+      }
+    } finally {
+      statement.finalize();
+    }
+    this.#remove(ids);
   }
 
-  #remove(id: number): void {
-    this.#database.run('delete from words where rowid = ?', [id]);
-    this.#database.run('delete from message where id = ?', [id]);
+  #remove(ids: readonly number[]): void {
+    if (ids.length === 0) return;
+    const list = JSON.stringify(ids);
+    this.#database.run('delete from words where rowid in (select value from json_each(?))', [list]);
+    this.#database.run('delete from message where id in (select value from json_each(?))', [list]);
   }
 
   #forget(conversation: string): void {
     const number = this.#number(conversation);
-    this.#trim(number, unbounded);
+    this.#trim(conversation, unbounded);
     this.#database.run('delete from conversation where number = ?', [number]);
     this.#numbers.delete(conversation);
   }

@@ -2,7 +2,7 @@
 import type { Hit, IndexBatch, IndexProgress, IndexQuestion } from './ports.ts';
 
 export type IndexOperation =
-  | { readonly kind: 'progress' }
+  | { readonly kind: 'progress'; readonly after: string; readonly limit: number }
   | { readonly kind: 'write'; readonly batch: IndexBatch }
   | { readonly kind: 'find'; readonly question: IndexQuestion };
 

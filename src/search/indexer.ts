@@ -233,8 +233,12 @@ export class Indexer {
 
   /** Null if there is nothing to write. */
   async #gather(progressById: ReadonlyMap<ConversationId, IndexProgress>): Promise<IndexBatch | null> {
-    const gone = [...this.#gone];
-    this.#gone.clear();
+    // If some remain, the batch is full, and no conversation continues from a progress that is about to be removed.
+    const gone: ConversationId[] = [];
+    for (const id of this.#gone) {
+      this.#gone.delete(id);
+      if (gone.push(id) === batchMessages) break;
+    }
     const batch = new Batch(gone, this.#recent);
     this.#recent = new RecentMessages(batchMessages);
     for (const from of [this.#urgent, this.#behind]) {

@@ -1,5 +1,7 @@
 /** Builds query expressions for SQLite's FTS5 (sqlite.org/fts5.html, section 3). */
+import type { ConversationId } from '../chat/vocabulary/types.ts';
 import type { IndexQuestion } from './ports.ts';
+import { scopesOf } from './scopes.ts';
 import type { UnwantedWord, Word } from './words.ts';
 
 /** Null if there is nothing to search for. */
@@ -17,6 +19,11 @@ export function matchOf({
   const inScopes = [...also.map((scope) => inScope([scope])), inScope(scopes)];
   const parts = [exact === null ? found : `(${found} OR ${inText(exact)})`, ...inScopes];
   return parts.filter((part) => part !== '').join(' AND ');
+}
+
+/** Matches all messages of the conversation; for one with oneself, also the account's other direct messages. */
+export function matchOfConversation(conversation: ConversationId): string {
+  return all(scopesOf(conversation).map((scope) => inScope([scope])));
 }
 
 function excluded({ literal, ...word }: UnwantedWord): string {

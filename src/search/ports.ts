@@ -9,6 +9,7 @@ export interface SearchDocument {
   readonly sequence: number;
   readonly sentMs: number;
   readonly text: string;
+  /** Includes those of its conversation. */
   readonly scopes: readonly string[];
 }
 

@@ -1,5 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import t from 'tap';
 import { silentLogger } from '../../src/base/logger.ts';
+import { sliceItems } from '../../src/base/slices.ts';
 import { systemClock } from '../../src/base/system-clock.ts';
 import { ChildIndex } from '../../src/search/child-index.ts';
 import { document, question, temporaryPath } from './support/index.ts';
@@ -38,6 +40,15 @@ t.test(
     t.not(index.pid, first);
   },
 );
+
+t.test('search process: reports the progress of more conversations than fit into one answer', async (t) => {
+  const progressById = Array.from(
+    { length: 2 * sliceItems },
+    (_, at) => [`g:${at + 1}`, { first: 1, sequence: at, revision: 0 }] as const,
+  );
+  await index.write({ documents: [], progressById, gone: [], removed: [] });
+  t.ok(isDeepStrictEqual(await index.readProgress(), new Map(progressById)));
+});
 
 t.test('search process: `stop` ends the process, and later requests are rejected', async (t) => {
   const { pid } = index;

@@ -3,6 +3,7 @@ import sqlite from 'node-sqlite3-wasm';
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
 import { IndexFile } from '../../src/search/index-file.ts';
+import { scopesOf } from '../../src/search/scopes.ts';
 import { document, question, temporaryPath } from './support/index.ts';
 
 const none = { documents: [], progressById: [], gone: [], removed: [] } as const;
@@ -146,6 +147,38 @@ t.test(
     index.close();
   },
 );
+
+t.test('index: removing messages of a conversation leaves those of all others', async (t) => {
+  const conversations = ['d:1:2', 'd:1:1', 'd:1:12', 'd:2:12', 'g:1', 'g:12', 'lobby'];
+  const everywhere = conversations.flatMap(scopesOf);
+  for (const trimmed of conversations) {
+    const index = new IndexFile(temporaryPath(t));
+    const documents = [1, 2, 3].flatMap((sequence) =>
+      conversations.map((id, at) => ({
+        ...document(10 * sequence + at, 'word', scopesOf(id), id),
+        sequence,
+      })),
+    );
+    const found = () =>
+      index
+        .find(question('word', everywhere, { limit: 100 }))
+        .map(({ id }) => id)
+        .reverse();
+    const keptFrom = (first: number) =>
+      documents
+        .filter(({ conversation, sequence }) => conversation !== trimmed || sequence >= first)
+        .map(({ id }) => id);
+    index.write({ ...none, documents });
+    index.write({ ...none, progressById: [[trimmed, { first: 3, sequence: 3, revision: 0 }]] });
+    t.strictSame(found(), keptFrom(3), `${trimmed} is trimmed`);
+    index.write({ ...none, gone: [trimmed] });
+    t.strictSame(found(), keptFrom(4), `${trimmed} is gone`);
+    // A message that was left behind would now belong to the next conversation.
+    index.write({ ...none, documents: [document(99, 'word', ['g99'], 'g:99')] });
+    t.strictSame(found(), keptFrom(4));
+    index.close();
+  }
+});
 
 t.test('index: a failed transaction stores nothing', async (t) => {
   const index = new IndexFile(temporaryPath(t));

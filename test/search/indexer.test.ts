@@ -311,3 +311,20 @@ t.test(
     await index.stop();
   },
 );
+
+t.test('indexer: removes many conversations in transactions of limited size', async (t) => {
+  const index = new LocalIndex(temporaryPath(t));
+  const clock = new VirtualClock();
+  const foreign = { first: 1, sequence: 1_000_000, revision: 0 };
+  const ids = [...Array.from({ length: 599 }, (_, at) => `d:0:${at}`), direct.id];
+  await index.write({ documents: [], progressById: ids.map((id) => [id, foreign]), gone: [], removed: [] });
+  const indexer = makeIndexer(index, clock);
+  await advanceUntil(clock, () => indexer.missing === 0);
+  t.same(
+    index.batches.map(({ gone }) => gone.length).filter((count) => count > 0),
+    [256, 256, 88],
+  );
+  t.equal((await index.readProgress()).get(direct.id)?.sequence, direct.lastSequence);
+  await indexer.stop();
+  await index.stop();
+});

@@ -139,7 +139,7 @@ function documentAt(id: number, random: Random): SearchDocument {
   const from = random.below(accounts);
   const to = (from + 1 + random.below(partnersEach)) % accounts;
   const scopes = isDirect ? [`a${from}`, `a${to}`] : [`g${group}`];
-  const conversation = isDirect ? `d:${scopes[0]}:${scopes[1]}` : `g:${group}`;
+  const conversation = isDirect ? `d:${from}:${to}` : `g:${group}`;
   return { id, conversation, sequence: id, sentMs: id * messageEveryMs, text: words.join(' '), scopes };
 }
 
