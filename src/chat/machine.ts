@@ -6,17 +6,13 @@
 import type { Changes } from '../base/changes.ts';
 import { fingerprintRow } from './codecs/fingerprint.ts';
 import { removeAccount } from './commands/accounts/delete-account.ts';
-import { EntryContext, reject, type Tables } from './commands/context.ts';
-import { type Asked, decodeProposal, type Proposal } from './commands/proposal-codec.ts';
-import { type Command, identityOf, run } from './commands/registry.ts';
-import { decodeSessionText, type SessionText } from './commands/session-text.ts';
+import { EntryContext, type Tables } from './commands/context.ts';
 import { endToken } from './commands/tokens/revoke-token.ts';
 import { directConversationId } from './conversations/conversations.ts';
+import { execute } from './execute.ts';
 import { RowLoader } from './row-loader.ts';
 import type { PasswordReset, Tombstone } from './rows/account-rows.ts';
 import { ChangeSet } from './rows/changes.ts';
-import type { RequestIdentity } from './sessions/exactly-once.ts';
-import { admit, admitAsked, admitKey } from './sessions/exactly-once.ts';
 import { createTables, freezeTables, restoreTables, type TableBounds } from './tables.ts';
 import type { ActionRecord } from './vocabulary/administration-types.ts';
 import type { AmendedMessage, AmendmentHead } from './vocabulary/amendment-types.ts';
@@ -28,12 +24,10 @@ import type { TokenId, TokenView } from './vocabulary/token-types.ts';
 import type {
   Account,
   AccountId,
-  Actor,
   AttemptKey,
   ChatEvent,
   ConversationId,
   DeliveryReceipt,
-  Numbering,
   ReceiptData,
   Result,
   SessionId,
@@ -109,11 +103,7 @@ export class ChatMachine implements ChatView {
     }
     this.#tables.files.expire(entry.clusterMs);
     this.#tables.keyedAnswers.expire(entry.clusterMs);
-    const text = decodeSessionText(command);
-    if (text !== null) return { result: this.#executeText(entry, text, events), events };
-    const proposal = decodeProposal(command);
-    const result = proposal === null ? reject('BAD_REQUEST') : this.#execute(entry, proposal, events);
-    return { result, events };
+    return { result: execute(this.#tables, entry, command, events), events };
   }
 
   takeChanges(): Changes {
@@ -325,67 +315,6 @@ export class ChatMachine implements ChatView {
 
   directConversation(a: AccountId, b: AccountId): ConversationId {
     return directConversationId(a, b);
-  }
-
-  #execute(entry: EntryMetadata, proposal: Proposal, events: ChatEvent[]): Result {
-    const { numbering, actor, command } = proposal;
-    if (command.kind === 'asked') return this.#executeAsked(entry, actor, command, events);
-    if (numbering !== null) return this.#executeOnce(entry, numbering, command, identityOf(command), events);
-    return run(new EntryContext(entry, this.#tables, null, actor, events), command);
-  }
-
-  #executeText(entry: EntryMetadata, text: SessionText, events: ChatEvent[]): Result {
-    const { boundIndex, sequence, lowest, fingerprint, command } = text;
-    const session = this.#tables.sessions.byBoundIndex(boundIndex);
-    if (session === undefined) return reject('SESSION_EXPIRED');
-    const numbering = { session: session.id, secretHash: session.secretHash, sequence, lowest };
-    return this.#executeOnce(entry, numbering, command, { fingerprint, opensSession: false }, events);
-  }
-
-  #executeOnce(
-    entry: EntryMetadata,
-    numbering: Numbering,
-    command: Command,
-    identity: RequestIdentity,
-    events: ChatEvent[],
-  ): Result {
-    const { sessions } = this.#tables;
-    const admission = admit(sessions, numbering, identity, entry);
-    if (admission.kind === 'answer') return admission.result;
-    const { session, fingerprint } = admission;
-    // Use the session's account: the gateway's actor may predate a login that was still in flight.
-    const actor = session.account === null ? null : { account: session.account, session: session.id };
-    const result = run(new EntryContext(entry, this.#tables, session, actor, events), command);
-    sessions.record(session, numbering.sequence, { fingerprint, result });
-    return result;
-  }
-
-  #executeAsked(
-    entry: EntryMetadata,
-    actor: Actor | null,
-    { key, command }: Asked,
-    events: ChatEvent[],
-  ): Result {
-    const { accounts, keyedAnswers, sessions } = this.#tables;
-    const session = actor === null ? null : admitAsked(sessions, actor, entry);
-    const hasCredential =
-      session !== null || (actor?.session === null && (actor.token ?? actor.hook) !== undefined);
-    if (actor === null || !hasCredential) return reject('AUTH_REQUIRED');
-    const context = new EntryContext(entry, this.#tables, session, actor, events);
-    if (context.actor === null) return reject('AUTH_REQUIRED');
-    if (key === null) return run(context, command);
-    // A webhook's keys are its own. Format 2 stored the answers under its owner, and some may remain.
-    const isOwnersKey = entry.format < 3 || this.hasKeyedAnswer(actor.account, key);
-    const keyOwner = isOwnersKey ? actor.account : (actor.hook ?? actor.account);
-    const identity = identityOf(command);
-    const admission = admitKey(keyedAnswers, keyOwner, key, identity, entry);
-    if (admission.kind === 'answer') return admission.result;
-    const result = run(context, command);
-    // The request may have deleted the account.
-    if (accounts.byId(actor.account) !== undefined) {
-      keyedAnswers.record(keyOwner, key, { fingerprint: identity.fingerprint, result }, entry);
-    }
-    return result;
   }
 
   /** Called when the messages of a conversation are deleted. */
