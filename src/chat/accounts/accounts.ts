@@ -10,30 +10,11 @@ import type { ChangeSet, Row } from '../rows/changes.ts';
 import { rowPrefix } from '../rows/row-codec.ts';
 import type { Account, AccountId } from '../vocabulary/types.ts';
 
-class AccountRow implements Row {
-  account: Account;
-  readonly folded: string;
-  noted = false;
-
-  constructor(account: Account) {
-    this.account = account;
-    this.folded = foldName(account.name);
-  }
-
-  get key(): string {
-    return rowPrefix.account + this.account.id;
-  }
-
-  encode(): Uint8Array {
-    return encodeAccount(this.account);
-  }
-}
-
 export class Accounts {
   readonly #changes: ChangeSet;
-  readonly #byId = new Map<AccountId, AccountRow>();
-  readonly #byFoldedName = new Map<string, AccountRow>();
-  readonly #byFoldedEmail = new Map<string, AccountRow>();
+  readonly #byId = new Map<AccountId, Account>();
+  readonly #byFoldedName = new Map<string, Account>();
+  readonly #byFoldedEmail = new Map<string, Account>();
   /** Counts the names of each appearance: ASCII ones and others. Null until a name is not ASCII. */
   #appearances: Map<string, { plain: number; other: number }> | null = null;
   /** Sorted. Parallel to `#inOrder`. */
@@ -47,15 +28,15 @@ export class Accounts {
   }
 
   byId(id: AccountId): Account | undefined {
-    return this.#byId.get(id)?.account;
+    return this.#byId.get(id);
   }
 
   byName(name: string): Account | undefined {
-    return this.#byFoldedName.get(foldName(name))?.account;
+    return this.#byFoldedName.get(foldName(name));
   }
 
   byEmail(email: string): Account | undefined {
-    return this.#byFoldedEmail.get(foldName(email))?.account;
+    return this.#byFoldedEmail.get(foldName(email));
   }
 
   /** If several accounts have the UUID, the first by name. */
@@ -90,49 +71,50 @@ export class Accounts {
   }
 
   add(account: Account): void {
-    const row = this.#index(account);
-    const position = this.#positionOf(row.folded);
-    this.#foldedNames.splice(position, 0, row.folded);
+    const folded = this.#index(account);
+    const position = this.#positionOf(folded);
+    this.#foldedNames.splice(position, 0, folded);
     this.#inOrder.splice(position, 0, account);
-    this.#changes.put(row);
+    this.#changes.put(rowOf(account));
   }
 
   /** Id and name must stay the same. */
   replace(account: Account): void {
-    const row = this.#byId.get(account.id);
-    assert(row !== undefined && row.account.name === account.name, 'an account keeps its id and its name');
-    if (row.account.email !== null) this.#byFoldedEmail.delete(foldName(row.account.email));
-    if (account.email !== null) this.#byFoldedEmail.set(foldName(account.email), row);
-    row.account = account;
-    this.#inOrder[this.#positionOf(row.folded)] = account;
-    this.#changes.put(row);
+    const before = this.#byId.get(account.id);
+    assert(before?.name === account.name, 'an account keeps its id and its name');
+    const folded = foldName(account.name);
+    if (before.email !== null) this.#byFoldedEmail.delete(foldName(before.email));
+    this.#set(account, folded);
+    this.#inOrder[this.#positionOf(folded)] = account;
+    this.#changes.put(rowOf(account));
   }
 
   remove(id: AccountId): void {
-    const row = this.#byId.get(id);
-    if (row === undefined) return;
-    if (row.account.email !== null) this.#byFoldedEmail.delete(foldName(row.account.email));
+    const account = this.#byId.get(id);
+    if (account === undefined) return;
+    const folded = foldName(account.name);
+    if (account.email !== null) this.#byFoldedEmail.delete(foldName(account.email));
     this.#byId.delete(id);
-    this.#byFoldedName.delete(row.folded);
-    this.#countAppearance(row, -1);
+    this.#byFoldedName.delete(folded);
+    this.#countAppearance(account, -1);
     this.#byUuid = null;
-    const position = this.#positionOf(row.folded);
+    const position = this.#positionOf(folded);
     this.#foldedNames.splice(position, 1);
     this.#inOrder.splice(position, 1);
-    this.#changes.delete(row);
+    this.#changes.delete(rowOf(account));
   }
 
   restore(all: readonly Account[]): void {
-    const rows = all.map((account) => this.#index(account));
-    rows.sort((a, b) => (a.folded < b.folded ? -1 : 1));
-    for (const row of rows) {
-      this.#foldedNames.push(row.folded);
-      this.#inOrder.push(row.account);
+    const named = all.map((account) => ({ account, folded: this.#index(account) }));
+    named.sort((a, b) => (a.folded < b.folded ? -1 : 1));
+    for (const { account, folded } of named) {
+      this.#foldedNames.push(folded);
+      this.#inOrder.push(account);
     }
   }
 
   rows(): Iterable<Row> {
-    return this.#byId.values();
+    return this.#inOrder.map(rowOf);
   }
 
   clear(): void {
@@ -145,24 +127,29 @@ export class Accounts {
     this.#inOrder.length = 0;
   }
 
-  #index(account: Account): AccountRow {
+  /** Returns the folded name. */
+  #index(account: Account): string {
     this.#prepareFor(account.name);
-    const row = new AccountRow(account);
-    this.#byId.set(account.id, row);
-    this.#byFoldedName.set(row.folded, row);
-    if (account.email !== null) this.#byFoldedEmail.set(foldName(account.email), row);
-    this.#countAppearance(row, 1);
+    const folded = foldName(account.name);
+    this.#set(account, folded);
+    this.#countAppearance(account, 1);
     this.#byUuid = null;
-    return row;
+    return folded;
+  }
+
+  #set(account: Account, folded: string): void {
+    this.#byId.set(account.id, account);
+    this.#byFoldedName.set(folded, account);
+    if (account.email !== null) this.#byFoldedEmail.set(foldName(account.email), account);
   }
 
   #prepareFor(name: string): void {
     if (this.#appearances !== null || isName(name)) return;
     this.#appearances = new Map();
-    for (const row of this.#byId.values()) this.#countAppearance(row, 1);
+    for (const account of this.#byId.values()) this.#countAppearance(account, 1);
   }
 
-  #countAppearance({ account }: AccountRow, by: 1 | -1): void {
+  #countAppearance(account: Account, by: 1 | -1): void {
     if (this.#appearances === null) return;
     const skeleton = skeletonOf(account.name);
     const alike = this.#appearances.get(skeleton) ?? { plain: 0, other: 0 };
@@ -176,4 +163,9 @@ export class Accounts {
   #positionOf(folded: string): number {
     return firstAbove(this.#foldedNames, (name) => name >= folded);
   }
+}
+
+/** Accounts are immutable, so each change has a row of its own. */
+function rowOf(account: Account): Row {
+  return { key: rowPrefix.account + account.id, noted: false, encode: () => encodeAccount(account) };
 }
