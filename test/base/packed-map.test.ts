@@ -28,6 +28,7 @@ t.test('packed map: behaves as a sorted Map, with keys and values of all sizes',
       }
       for (const one of [key, prefix() + random.below(30 * seed)].slice(random.below(3)))
         if (String(map.get(one)) !== String(model.get(one))) wrong.push(`get ${step}`);
+      if (map.size !== model.size) wrong.push(`size ${step}`);
       if (step % 200 !== 0) continue;
       const start = prefix();
       if (shown(map.entries(start)) !== shown(sorted().filter(([one]) => one.startsWith(start))))
@@ -44,5 +45,6 @@ t.test('packed map: behaves as a sorted Map, with keys and values of all sizes',
     map.set('', new Uint8Array(1));
     t.equal(shown(map.entries()), '=00');
     t.ok(shown(copy.entries()) === shown(sorted()), 'a copy stays as it was');
+    t.equal(copy.size, model.size);
   }
 });
