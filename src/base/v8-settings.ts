@@ -3,7 +3,7 @@ import { runInNewContext } from 'node:vm';
 import type { Clock } from './clock.ts';
 import { MIB } from './limits.ts';
 
-const softLimitBytes = 160 * MIB;
+const softLimitBytes = 128 * MIB;
 const growthPercent = { min: 30, max: 300 } as const;
 const checkMs = 10_000;
 const largeHeapBytes = 96 * MIB;
