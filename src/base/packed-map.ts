@@ -37,7 +37,7 @@ export class PackedMap {
   #sought: Binary | null = null;
 
   get isEmpty(): boolean {
-    return this.#pages.length === 0;
+    return this.#size === 0;
   }
 
   get size(): number {

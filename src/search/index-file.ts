@@ -13,7 +13,7 @@ const unbounded = Number.MAX_SAFE_INTEGER;
 
 /**
  * `words.ts` creates the tokens. SQLite splits them at spaces and removes case and accents. Messages have no index by conversation: each
- * transaction would rewrite a page of it for each conversation, and their scopes find them too.
+ * transaction would rewrite a page of it for each conversation. `#trim` finds them by their scopes instead.
  */
 const schema = `
   create virtual table words using fts5(text, scope, content='', contentless_delete=1,

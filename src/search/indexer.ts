@@ -233,7 +233,7 @@ export class Indexer {
 
   /** Null if there is nothing to write. */
   async #gather(progressById: ReadonlyMap<ConversationId, IndexProgress>): Promise<IndexBatch | null> {
-    // If some remain, the batch is full, and no conversation continues from a progress that is about to be removed.
+    // If more are gone than fit, the batch takes no messages: they could be indexed from a progress that is no longer valid.
     const gone: ConversationId[] = [];
     for (const id of this.#gone) {
       this.#gone.delete(id);

@@ -1,6 +1,4 @@
 /** The accounts of an export: members and bearers by their UUID, deleted accounts and guests by a number in order of appearance. */
-import type { Clock } from '../../base/clock.ts';
-import { inSlices } from '../../base/slices.ts';
 import type { ProfileData } from '../../chat/vocabulary/profile-types.ts';
 import type { Account, AccountId, ReceiptData } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
@@ -45,25 +43,23 @@ export class ExportedAccounts {
     return this.#accounts.length;
   }
 
-  /** The methods below know the accounts whose lines were written. */
-  async *lines(clock: Pick<Clock, 'after'>): AsyncGenerator<ExportLine, void, void> {
-    for await (const slice of inSlices(this.#accounts.entries(), clock)) {
-      for (const [position, account] of slice) {
-        const { id, kind, uuid, name, displayName, email, passwordHash, createdMs } = account;
-        this.#positions.set(id, position);
-        yield {
-          kind: 'account',
-          account: uuid,
-          accountKind: kind,
-          name,
-          displayName,
-          email,
-          passwordHash,
-          createdMs,
-          sent: this.#sent[position] ?? 0,
-          ...(this.#disabled.has(id) ? { disabled: true } : {}),
-        };
-      }
+  /** Also builds the index by id, which would prolong the first turn: read all lines before calling the methods below. */
+  *lines(): Generator<ExportLine, void, void> {
+    for (const [position, account] of this.#accounts.entries()) {
+      const { id, kind, uuid, name, displayName, email, passwordHash, createdMs } = account;
+      this.#positions.set(id, position);
+      yield {
+        kind: 'account',
+        account: uuid,
+        accountKind: kind,
+        name,
+        displayName,
+        email,
+        passwordHash,
+        createdMs,
+        sent: this.#sent[position] ?? 0,
+        ...(this.#disabled.has(id) ? { disabled: true } : {}),
+      };
     }
   }
 

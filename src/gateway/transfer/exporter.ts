@@ -1,6 +1,6 @@
 /**
  * Exports the whole chat as the records of docs/export.md, all of one log index: the state in memory is frozen at once, and messages are read
- * afterwards up to the frozen ends of their conversations. No line has an id, so that clusters with the same content give the same text.
+ * afterwards up to the frozen ends of their conversations. Lines use names instead of ids, so that clusters with the same content give the same text.
  */
 import { groupMark } from '../../base/addresses.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -71,7 +71,7 @@ export class Exporter {
     const accounts = this.#accounts;
     const { groups, lobby } = this.#state;
     yield { kind: 'conclave-export', version: exportVersion };
-    yield* accounts.lines(this.#clock);
+    yield* accounts.lines();
     yield* this.#settings.profileLines(this.#store);
     const groupNames = new Map<ConversationId, string>();
     for (const [position, head] of this.#groups.entries()) {
@@ -99,7 +99,7 @@ export class Exporter {
     yield* this.#messages(conversation, name);
   }
 
-  /** Each conversation stands with its first exported member. The receipts follow. */
+  /** Writes direct conversations in the order of their first exported member's name, then the receipts. */
   async *#directs(): AsyncGenerator<ExportLine, void, void> {
     const { directs } = this.#state;
     const accounts = this.#accounts;
@@ -109,29 +109,29 @@ export class Exporter {
     for await (const slice of inSlices(directs.ids.keys(), this.#clock)) {
       for (const position of slice) {
         const members = directs.at(position).memberships.map(({ account }) => accounts.positionOf(account));
-        const holder = Math.min(accounts.count, ...members);
-        next[position] = first[holder] ?? -1;
-        first[holder] = position;
+        const firstMember = Math.min(accounts.count, ...members);
+        next[position] = first[firstMember] ?? -1;
+        first[firstMember] = position;
       }
     }
-    const awaited = new Set(accounts.receipts.map(({ conversation }) => conversation));
-    const namesOfAwaited = new Map<ConversationId, readonly string[]>();
+    const withReceipts = new Set(accounts.receipts.map(({ conversation }) => conversation));
+    const namesForReceipts = new Map<ConversationId, readonly string[]>();
     for (const head of first.subarray(0, accounts.count)) {
       const own: number[] = [];
       for (let position = head; position >= 0; position = next[position] ?? -1) own.push(position);
       for (const position of this.#inOrder(own)) {
         const direct = directs.at(position);
         const names = yield* this.#direct(direct);
-        if (awaited.has(direct.id)) namesOfAwaited.set(direct.id, names);
+        if (withReceipts.has(direct.id)) namesForReceipts.set(direct.id, names);
       }
     }
     for (const receipt of accounts.receipts) {
-      const names = namesOfAwaited.get(receipt.conversation);
+      const names = namesForReceipts.get(receipt.conversation);
       if (names !== undefined) yield this.#receiptLine(receipt, names);
     }
   }
 
-  /** Returns the names of its ends. */
+  /** Returns the names of its two accounts. */
   async *#direct(direct: FrozenConversation): AsyncGenerator<ExportLine, readonly string[], void> {
     const accounts = this.#accounts;
     const ends = endsOf(direct.id);
@@ -289,7 +289,7 @@ function exportedBody(body: MessageBody): MessageBody {
   return { kind, text, ...(via === undefined ? {} : { via }), ...(manner === undefined ? {} : { manner }) };
 }
 
-/** Groups are mutable. */
+/** Copies the fields, since later entries can change a group. */
 function headOf({ name, alias, owner, passwordHash, createdMs, address, visibility }: GroupView) {
   return { name, alias, owner, passwordHash, createdMs, address, visibility };
 }
