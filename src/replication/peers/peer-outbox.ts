@@ -33,12 +33,12 @@ export interface PeerOutboxOptions {
   readonly hasReaders: (node: number) => boolean;
 }
 
-/** When a batch is sent: at the end of this run, after the responses of this run, within `SPARE_DELAY_MS`, or with the next tick. */
+/** When a batch is sent: at the end of this run, after the responses of this run, if a commit is overdue, or with the next tick. */
 const NOW = 3;
 const SOON = 2;
-const DELAYED = 1;
+const IF_OVERDUE = 1;
 const WITH_TICK = 0;
-const SPARE_DELAY_MS = 5;
+const COMMIT_CHECK_MS = 5;
 
 interface Batch {
   messages: Message[];
@@ -54,6 +54,8 @@ interface Peer extends Record<Lane, Batch> {
   commit: number;
   /** Commit index that a client of the peer waits for. */
   awaited: number;
+  /** Last entry that must be committed at the next check. */
+  due: number;
 }
 
 /**
@@ -63,8 +65,8 @@ interface Peer extends Record<Lane, Batch> {
  * this process its CPU core. If no client of the peer waits for the commit, it is sent with the next frame or tick. A later append at the
  * same position replaces it.
  *
- * A spare follower without readers gets its entries a little later, joined to one append, which saves it and the leader most writes. If a
- * faster follower stalls, one commit is late by that delay, and the two change places.
+ * A spare follower without readers gets its entries with the next tick, joined to one append, which saves it and the leader most writes. If
+ * a faster follower stalls, it gets them within two checks of the commit index, and the two change places.
  *
  * A repeated acknowledgement also waits for the next frame or tick. It is still sent, because a probing leader needs it.
  */
@@ -77,7 +79,7 @@ export class PeerOutbox {
   readonly #defer: (action: () => void) => void;
   readonly #clock: PeerOutboxOptions['clock'];
   readonly #quorum: PeerOutboxOptions['quorum'];
-  #delay: Timer | null = null;
+  #check: Timer | null = null;
   #isScheduled = false;
   #stopped = false;
   /** The last acknowledgement that was sent. */
@@ -110,7 +112,7 @@ export class PeerOutbox {
   #peerOf(member: MemberId): Peer {
     let peer = this.#peers.get(member);
     if (peer === undefined) {
-      peer = { control: emptyBatch(), bulk: emptyBatch(), term: 0, index: 0, commit: 0, awaited: 0 };
+      peer = { control: emptyBatch(), bulk: emptyBatch(), term: 0, index: 0, commit: 0, awaited: 0, due: 0 };
       this.#peers.set(member, peer);
     }
     return peer;
@@ -144,7 +146,7 @@ export class PeerOutbox {
     const node = this.#links.nodeOf(to);
     const mayWait = continues && !isAwaited && node !== null && !this.#hasReaders(node);
     if (entries.length === 0) return mayWait ? WITH_TICK : SOON;
-    return mayWait && this.#quorum.isSpare(to) ? DELAYED : NOW;
+    return mayWait && this.#quorum.isSpare(to) ? IF_OVERDUE : NOW;
   }
 
   #isRepeated({ type, reject, to, term, index }: Message): boolean {
@@ -158,16 +160,21 @@ export class PeerOutbox {
   /** Sends urgent batches, and schedules the less urgent ones. */
   flush(): void {
     this.#flush(NOW);
-    for (const { bulk } of this.#peers.values()) {
+    for (const { bulk, commit, index } of this.#peers.values()) {
       if (bulk.urgency === SOON) this.#flushSoon();
-      else if (bulk.urgency === DELAYED) this.#flushLater();
+      else if (bulk.urgency === IF_OVERDUE && commit < index) this.#planCheck();
     }
   }
 
-  #flushLater(): void {
-    this.#delay ??= this.#clock.after(SPARE_DELAY_MS, () => {
-      this.#delay = null;
-      this.#flush(DELAYED);
+  #planCheck(): void {
+    if (this.#check !== null) return;
+    for (const peer of this.#peers.values()) peer.due = peer.index;
+    this.#check = this.#clock.after(COMMIT_CHECK_MS, () => {
+      this.#check = null;
+      for (const { bulk, commit, due } of this.#peers.values()) {
+        if (bulk.urgency === IF_OVERDUE && commit < due) bulk.urgency = NOW;
+      }
+      this.flush();
     });
   }
 
@@ -190,7 +197,7 @@ export class PeerOutbox {
 
   stop(): void {
     this.#stopped = true;
-    this.#delay?.cancel();
+    this.#check?.cancel();
   }
 
   #flush(urgency: number): void {

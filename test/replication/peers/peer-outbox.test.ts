@@ -226,11 +226,11 @@ t.test('outbox: sequential proposals cost two frames to each follower and about 
   t.ok(back < 3 * proposals, `${back} frames received`);
 });
 
-t.test('outbox: sequential proposals cost one frame to each follower without readers', async (t) => {
+t.test('outbox: sequential proposals cost one frame if no follower has readers', async (t) => {
   const proposals = 50;
   const { out, back } = await countFrames(t, false, proposals);
-  t.ok(out >= 2 * proposals && out < 3 * proposals, `${out} frames sent, including those of the ticks`);
-  t.ok(back < 3 * proposals, `${back} frames received`);
+  t.ok(out >= proposals && out < 2 * proposals, `${out} frames sent, including those of the ticks`);
+  t.ok(back < 2 * proposals, `${back} frames received`);
 });
 
 t.test(
@@ -274,6 +274,29 @@ t.test(
     t.same(append(), [2, 3], 'joint consensus');
   },
 );
+
+t.test('outbox: a spare follower waits for the tick for as long as commits keep up', async (t) => {
+  const { outbox, flushed, taken, clock, quorum } = createOutbox(t, () => false);
+  let index = 0;
+  const append = (commit: number) => {
+    const entries = [{ term: 1, index: index + 1, type: 'normal', data: Uint8Array.of(1) } as const];
+    outbox.add([12, 13].map((to) => makeMessage('MsgApp', to, 11, 1, { index, entries, commit })));
+    index++;
+    flushed();
+  };
+  append(0);
+  for (const member of [12, 13]) quorum.acknowledged(member, 1);
+  for (let round = 0; round < 10; round++) {
+    append(index);
+    await clock.advance(2);
+    t.same(taken(), []);
+  }
+  outbox.flushAll();
+  t.same(taken(), ['3 bulk MsgApp 1']);
+  append(index);
+  await clock.advance(10);
+  t.same(taken(), ['3 bulk MsgApp 11'], 'an entry that is not committed');
+});
 
 t.test('blocking followers: the leader keeps a majority without them, and none has readers', async (t) => {
   for (const [nodes, hasReaders, expected] of [
