@@ -55,14 +55,14 @@ export interface DriverPorts {
   apply(message: Message): void;
   reads(states: readonly ReadState[]): void;
   roleChanged(state: SoftState): void;
-  /** Whether the thread may wait for the log's next write itself. */
-  mayBlock(): boolean;
+  /** Whether the thread may wait itself for the write of these entries. */
+  mayBlock(entries: readonly Entry[]): boolean;
   /** Payload bytes that were passed to the log. */
   appended(bytes: number): void;
   /** Replaces the state by the received copy, after all earlier entries are applied. Resolves when that is durable. */
   install(snapshot: Snapshot): Promise<void>;
   /** The log now starts after the snapshot. */
-  installed(snapshot: Snapshot): Promise<void>;
+  installed(): Promise<void>;
   newestSnapshot(): Snapshot;
   /** Schedules a call of `drain`. */
   wake(): void;
@@ -98,6 +98,7 @@ export class Driver {
   #install: Promise<void> = Promise.resolve();
   #held: Message[] = [];
   readonly #gate: ApplyGate;
+  #isDraining = false;
   #stopped = false;
 
   constructor(options: DriverOptions, found: CoreStart) {
@@ -167,7 +168,7 @@ export class Driver {
       if (error instanceof RaftError) return false;
       throw error;
     } finally {
-      this.#ports.wake();
+      this.#wake();
     }
   }
 
@@ -179,7 +180,7 @@ export class Driver {
       if (error instanceof RaftError) return false;
       throw error;
     }
-    this.#ports.wake();
+    this.#wake();
     return true;
   }
 
@@ -191,56 +192,57 @@ export class Driver {
       if (error instanceof RaftError) return false;
       throw error;
     }
-    this.#ports.wake();
+    this.#wake();
     return true;
   }
 
   tick(): void {
     this.#node.tick();
-    this.#ports.wake();
+    this.#wake();
   }
 
   campaign(): void {
     this.#node.campaign();
-    this.#ports.wake();
+    this.#wake();
   }
 
   forgetLeader(): void {
     this.#node.forgetLeader();
-    this.#ports.wake();
+    this.#wake();
   }
 
   transferLeader(to: MemberId): void {
     this.#node.transferLeader(to);
-    this.#ports.wake();
+    this.#wake();
   }
 
   readIndex(context: Uint8Array): void {
     this.#node.readIndex(context);
-    this.#ports.wake();
+    this.#wake();
   }
 
   reportUnreachable(id: MemberId): void {
     this.#node.reportUnreachable(id);
-    this.#ports.wake();
+    this.#wake();
   }
 
   reportSnapshot(id: MemberId, ok: boolean): void {
     this.#node.reportSnapshot(id, ok);
-    this.#ports.wake();
+    this.#wake();
   }
 
   setObservers(ids: ReadonlySet<MemberId>): void {
     this.#node.setObservers(ids);
-    this.#ports.wake();
+    this.#wake();
   }
 
   applyConfChange(change: ConfChange): ConfState {
     return this.#node.applyConfChange(change);
   }
 
-  /** Processes the core's output. Must not be called from within a port. */
+  /** Processes the core's output. Must not be called from within a port. The caller sends the messages afterwards. */
   drain(): void {
+    this.#isDraining = true;
     while (!this.#stopped && this.#node.hasReady()) {
       const ready = this.#node.ready();
       if (ready.softState !== null) this.#ports.roleChanged(ready.softState);
@@ -255,6 +257,12 @@ export class Driver {
       if (ready.readStates.length > 0) this.#ports.reads(ready.readStates);
       for (const message of applies) this.#gate.pass(message);
     }
+    this.#isDraining = false;
+  }
+
+  /** A running `drain` finds new work by itself. */
+  #wake(): void {
+    if (!this.#isDraining) this.#ports.wake();
   }
 
   /** The log with term and vote. To be called after `stop`. */
@@ -279,7 +287,7 @@ export class Driver {
       else outgoing.push(message);
     }
     this.#ports.send(outgoing);
-    this.#ports.wake();
+    this.#wake();
   }
 
   /** Removes the log up to `index`, which the synced state covers. */
@@ -330,7 +338,8 @@ export class Driver {
     }
     if (entries.length > 0) this.#ports.appended(entries.reduce((sum, entry) => sum + entry.data.length, 0));
     this.#appendsInFlight++;
-    this.#lastAppend = this.#options.log.append({ hardState, entries, mayBlock: this.#ports.mayBlock() });
+    const mayBlock = this.#ports.mayBlock(entries);
+    this.#lastAppend = this.#options.log.append({ hardState, entries, mayBlock });
     this.#lastAppend.then(
       () => this.#durable(message),
       (error) => this.#ports.fatal(error),
@@ -367,7 +376,7 @@ export class Driver {
     this.#memory.restart(snapshot.meta);
     await log.append({ hardState: this.#written.withCommit(index), entries: message.entries });
     this.#memory.append(message.entries);
-    await this.#ports.installed(snapshot);
+    await this.#ports.installed();
     this.#installing = null;
     if (this.#stopped) return;
     this.release(message.responses);

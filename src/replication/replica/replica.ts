@@ -1,4 +1,3 @@
-import { assert } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/prng.ts';
@@ -16,9 +15,9 @@ import {
 import type { AppliedMark, StateStore } from '../../store/state-store.ts';
 import type { LogStore } from '../../wal/log-store.ts';
 import { encodeEnvelope, type ProposalTag } from '../formats/envelope.ts';
-import { type Directory, decodeDirectory, requireKnownFormat, votersOf } from '../formats/members.ts';
+import { type Directory, votersOf } from '../formats/members.ts';
 import { defaultFormats, type EngineFormats } from '../formats/versions.ts';
-import { FastestQuorum, isBlockingFollower } from '../peers/fastest-quorum.ts';
+import { FastestQuorum } from '../peers/fastest-quorum.ts';
 import type { Links } from '../peers/links.ts';
 import { PeerOutbox } from '../peers/peer-outbox.ts';
 import type { PeerIdentity, PeerTransport } from '../ports/peer-transport.ts';
@@ -26,11 +25,13 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import type { DiskSpaceMonitor } from '../storage/disk-space.ts';
 import type { Identity } from '../storage/identity.ts';
 import { type AppliedSlice, Applier, type ApplierPorts } from './applier.ts';
+import { BlockingWrites } from './blocking-writes.ts';
 import { ClockStamps } from './clock-stamps.ts';
 import { Compaction, type CompactionSettings } from './compaction.ts';
 import { type CoreStart, Driver, type EngineTimings } from './driver.ts';
 import { ElectionHints } from './election-hints.ts';
 import type { KeptLog } from './recovery.ts';
+import { loadCopy, storeCopy } from './snapshot-install.ts';
 import { SnapshotReceiver, SnapshotSender } from './snapshot-transfer.ts';
 import { Successors } from './successors.ts';
 
@@ -78,6 +79,7 @@ export class Replica<Result, Event> {
   readonly #applier: Applier<Result, Event>;
   readonly #outbox: PeerOutbox;
   readonly #quorum: FastestQuorum;
+  readonly #blocking: BlockingWrites;
   readonly #hints: ElectionHints;
   readonly #stamps: ClockStamps;
   readonly #compaction: Compaction;
@@ -108,6 +110,13 @@ export class Replica<Result, Event> {
     );
     this.#stamps.observeEntries(found.entries, this.#driver.status());
     this.#applier = this.#makeApplier(mark);
+    this.#blocking = new BlockingWrites({
+      clock,
+      self: identity.incarnation,
+      driver: this.#driver,
+      conf: () => this.directory.conf,
+      isUnusedFollower: () => this.#isUnusedFollower(),
+    });
     this.#hints = new ElectionHints({
       clock,
       random,
@@ -135,12 +144,10 @@ export class Replica<Result, Event> {
       apply: (message) => this.#applier.enqueue(message, this.#isUnusedFollower()),
       reads: (states) => this.#ports.reads(states),
       roleChanged: (state) => this.#roleChanged(state),
-      mayBlock: () =>
-        this.#isUnusedFollower() &&
-        isBlockingFollower(this.directory.conf, this.leader, this.#options.identity.incarnation),
+      mayBlock: (entries) => this.#blocking.mayBlock(entries),
       appended: (bytes) => this.#compaction.appended(bytes),
-      install: (snapshot) => this.#install(snapshot),
-      installed: (snapshot) => this.#installed(snapshot),
+      install: (snapshot) => storeCopy(this.#options, this.#applier, this.#receiver, snapshot),
+      installed: () => loadCopy(this.#options, (mark) => this.#replaced(mark)),
       newestSnapshot: () => this.#newestSnapshot(),
       wake: () => this.#ports.wake(),
       fatal: (error) => this.#ports.fatal(error),
@@ -273,7 +280,7 @@ export class Replica<Result, Event> {
     this.#driver.setObservers(members);
   }
 
-  /** Does all pending work. Log writes start before frames are sent. */
+  /** Does all pending work. */
   run(): void {
     if (!this.#isUnusedFollower()) this.#applier.run();
     this.#driver.drain();
@@ -382,26 +389,9 @@ export class Replica<Result, Event> {
     return { meta: { index, term, confState: this.#applier.directory.conf }, data: engine };
   }
 
-  async #install(snapshot: Snapshot): Promise<void> {
-    const { identity, formats = defaultFormats } = this.#options;
-    requireKnownFormat(decodeDirectory(snapshot.data), formats.newest);
-    await this.#applier.idle();
-    const { index, term } = snapshot.meta;
-    await identity.markInstalling({ index, term });
-    const mark = await this.#receiver.install(snapshot);
-    assert(mark.index === index && mark.term === term, 'the installed copy has the position of the snapshot');
-  }
-
-  async #installed(snapshot: Snapshot): Promise<void> {
-    const { identity, machine, store, logger } = this.#options;
-    await identity.markFounded();
-    await identity.markInstalling(null);
-    const mark = store.mark;
-    assert(mark !== null, 'an installed copy has a position');
-    await machine.load(store.rows(), mark.clusterMs);
+  #replaced(mark: AppliedMark): void {
     this.#stamps.observe(mark);
     this.#applier.reset(mark);
-    logger.info({ index: snapshot.meta.index }, 'snapshot installed');
     this.#ports.replaced(mark);
   }
 }
