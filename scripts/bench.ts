@@ -16,6 +16,7 @@ import { conclaveTarget } from './support/bench/conclave-target.ts';
 import { measureCrowd } from './support/bench/crowd.ts';
 import { measureFootprint } from './support/bench/footprint.ts';
 import { measureGrowth } from './support/bench/growth.ts';
+import { withLibrary } from './support/bench/peer-libraries.ts';
 import { findPeer, PeerClusters, peerSystems } from './support/bench/peer-targets.ts';
 import { type BenchPlan, type BenchRow, runBench } from './support/bench/run.ts';
 import { measureScroll } from './support/bench/scroll.ts';
@@ -151,7 +152,13 @@ async function peersOnly(): Promise<number> {
     const peers = new PeerClusters(cluster.root);
     try {
       const targets = [conclaveTarget(cluster, load)];
-      for (const { system, path } of installed) targets.push(await peers.start(system, path, load));
+      for (const { system, path } of installed) {
+        const target = await peers.start(system, path, load);
+        const library = withLibrary(target, cluster.root);
+        if (typeof library === 'string') console.error(library);
+        else targets.push(library);
+        targets.push({ ...target, name: `${target.name}, minimal client` });
+      }
       const figures = await compare(targets, planOf(peerLevels), rounds);
       return { ...load, rounds, seconds, ...(await describeMachine(cluster)), systems: figures };
     } finally {

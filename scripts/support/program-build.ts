@@ -7,7 +7,7 @@ import { keyFile, sourceKey } from '../../bin/sources.js';
 import { programs } from '../../src/base/package-files.ts';
 
 /** The packages of package.json, and those that only a checkout has. */
-const external = ['argon2', 'classic-level', 'node-sqlite3-wasm', 'esbuild', 'playwright-core'];
+const external = ['argon2', 'classic-level', 'node-sqlite3-wasm', 'esbuild', 'playwright-core', '@nats-io/*'];
 /** Programs that run load some of their files late. */
 const keptMs = 3_600_000;
 

@@ -1,9 +1,10 @@
 import t from 'tap';
 import { comparisonTable, medianRows } from '../../scripts/support/bench/comparison.ts';
 import { comparisonPicture } from '../../scripts/support/bench/comparison-picture.ts';
+import { conclaveTarget } from '../../scripts/support/bench/conclave-target.ts';
 import { measureExport } from '../../scripts/support/bench/growth.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
-import type { BenchRow } from '../../scripts/support/bench/run.ts';
+import { type BenchRow, runBench } from '../../scripts/support/bench/run.ts';
 import { connect } from '../../src/client/index.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 
@@ -31,4 +32,16 @@ t.test('bench: a populated cluster has its people and messages, and takes more',
   }
   const [headAndEnd, accounts, groups, members] = [2, 50, 1, 50];
   t.match(await measureExport(cluster, 1), { exportLines: headAndEnd + accounts + groups + members + 5_001 });
+});
+
+t.test('bench: the load generator measures a cluster, and its failure is reported', async (t) => {
+  const cluster = await RealCluster.start({ label: 'loaded', nodes: 1 });
+  t.teardown(() => cluster.dispose());
+  const target = conclaveTarget(cluster, { connections: 1, valueBytes: 20, readers: 0 });
+  const plan = { inFlight: [4], firstWarmUpMs: 0, warmUpMs: 0, measureMs: 50 };
+  t.match(await runBench(target, plan, () => undefined), [{ inFlight: 4, perSecond: Number }]);
+  await t.rejects(
+    runBench({ ...target, loadCommand: [process.execPath, '--eval', ''] }, plan, () => undefined),
+    /the load generator failed: it ended/,
+  );
 });

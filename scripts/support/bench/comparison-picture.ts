@@ -1,7 +1,7 @@
 import type { SystemFigures } from './comparison.ts';
 
 /** In pixels. */
-const size = { width: 720, top: 64, left: 230, bar: 400, line: 20, gap: 14 };
+const size = { width: 800, top: 64, left: 330, bar: 400, line: 20, gap: 14 };
 
 /** A bar chart as SVG, with the first system highlighted. Each level of load has its own scale, which starts at 0. */
 export function comparisonPicture(systems: readonly SystemFigures[], caption: string): string {

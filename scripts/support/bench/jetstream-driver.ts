@@ -3,7 +3,8 @@ import type { ServerAddress } from '../../../src/client/server-pool.ts';
 import { Pipeline, pipelineDriver } from './pipeline.ts';
 import type { OpenDriver } from './target.ts';
 
-const stream = { name: 'bench', subjects: ['bench'], storage: 'file', num_replicas: 3 };
+export const subject = 'bench';
+const stream = { name: 'bench', subjects: [subject], storage: 'file', num_replicas: 3 };
 const createMs = 1_000;
 
 export const openDriver: OpenDriver = async (settings) =>
@@ -33,14 +34,14 @@ class NatsConnection extends Pipeline {
   }
 
   /** `payload`: ASCII. */
-  request(subject: string, payload: string): Promise<string> {
+  request(to: string, payload: string): Promise<string> {
     const id = ++this.#requests;
-    this.write(`PUB ${subject} ${this.#inbox}${id} ${payload.length}\r\n${payload}\r\n`);
+    this.write(`PUB ${to} ${this.#inbox}${id} ${payload.length}\r\n${payload}\r\n`);
     return this.answerTo(id);
   }
 
   async put(value: string): Promise<void> {
-    const answer = await this.request(stream.name, value);
+    const answer = await this.request(subject, value);
     if (answer.includes('"error"') || !answer.includes('"seq"'))
       throw new Error(`JetStream answered ${answer}`);
   }
@@ -49,14 +50,14 @@ class NatsConnection extends Pipeline {
     const lineEnd = bytes.indexOf('\r\n', at);
     if (lineEnd < 0) return null;
     const words = bytes.toString('latin1', at, lineEnd).split(' ');
-    const [verb, subject = ''] = words;
+    const [verb, to = ''] = words;
     const start = lineEnd + 2;
     if (verb === 'PING') this.write('PONG\r\n');
     if (verb === '-ERR') this.fail(words.join(' '));
     if (verb !== 'MSG') return start;
     const end = start + Number(words.at(-1));
     if (end + 2 > bytes.length) return null;
-    this.answer(Number(subject.slice(this.#inbox.length)), bytes.toString('latin1', start, end));
+    this.answer(Number(to.slice(this.#inbox.length)), bytes.toString('latin1', start, end));
     return end + 2;
   }
 }

@@ -1,7 +1,8 @@
 /**
- * The load generator: a separate process, so that it does not share an event loop with the measured program. Receives orders and answers
- * by IPC.
+ * The load generator: a separate process, so that it does not share an event loop with the measured program. Reads orders from stdin, and
+ * answers on stdout.
  */
+import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Answer, DriverName, LoadDriver, Measured, OpenDriver, Order } from './target.ts';
 
@@ -13,16 +14,21 @@ const drivers: Readonly<Record<DriverName, () => Promise<{ readonly openDriver: 
   'fan-out': () => import('./fan-out-driver.ts'),
   etcd: () => import('./etcd-driver.ts'),
   jetstream: () => import('./jetstream-driver.ts'),
+  'nats-library': () => import('./nats-library-driver.ts'),
 };
 
 let driver: LoadDriver | undefined;
 
-process.on('message', (order: Order) => {
-  execute(order).catch((error: unknown) => {
-    answer({ kind: 'failed', text: error instanceof Error ? error.message : String(error) });
+createInterface(process.stdin)
+  .on('line', (line) => {
+    execute(JSON.parse(line)).catch((error: unknown) => {
+      answer({ kind: 'failed', text: error instanceof Error ? error.message : String(error) });
+    });
+  })
+  .on('close', () => {
+    driver?.close();
+    process.exit(0);
   });
-});
-process.on('disconnect', () => process.exit(0));
 
 async function execute(order: Order): Promise<void> {
   switch (order.kind) {
@@ -35,10 +41,6 @@ async function execute(order: Order): Promise<void> {
     case 'measure':
       if (driver === undefined) throw new Error('measure before open');
       answer({ kind: 'measured', ...(await measure(driver, order)) });
-      return;
-    case 'close':
-      driver?.close();
-      process.disconnect();
   }
 }
 
@@ -87,5 +89,5 @@ async function measure(
 }
 
 function answer(message: Answer): void {
-  process.send?.(message);
+  console.log(JSON.stringify(message));
 }

@@ -1,4 +1,6 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import type { Readable, Writable } from 'node:stream';
 import { findProgram } from '../../../src/base/package-files.ts';
 import { cpuTimeMs } from '../cpu-time.ts';
 import type { Answer, BenchTarget, Measured, Order } from './target.ts';
@@ -57,11 +59,14 @@ export async function runBench(
 
 /** A child process that puts load on one target. Always call `close`. */
 export class LoadGenerator {
-  readonly #child = new LoadChild();
+  readonly #child: LoadChild;
   readonly #target: BenchTarget;
 
   constructor(target: BenchTarget) {
     this.#target = target;
+    this.#child = new LoadChild(
+      target.loadCommand ?? [process.execPath, ...loadProgram.flags, loadProgram.path],
+    );
   }
 
   async open({ firstWarmUpMs }: BenchPlan): Promise<void> {
@@ -124,24 +129,27 @@ function rounded(value: number): number {
 
 /** Sends one order at a time to the load child and reads its answers in order. */
 class LoadChild {
-  readonly #child: ChildProcess = fork(loadProgram.path, { execArgv: [...loadProgram.flags] });
+  readonly #child: ChildProcessByStdio<Writable, Readable, null>;
   readonly #answers: Answer[] = [];
   #wake: (() => void) | null = null;
   #ended = false;
 
-  constructor() {
-    this.#child.on('message', (answer: Answer) => {
-      this.#answers.push(answer);
+  constructor([program, ...args]: NonNullable<BenchTarget['loadCommand']>) {
+    this.#child = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    // `next` reports a child that has ended.
+    this.#child.stdin.on('error', () => undefined);
+    createInterface(this.#child.stdout).on('line', (line) => {
+      this.#answers.push(JSON.parse(line));
       this.#wake?.();
     });
-    this.#child.on('exit', () => {
+    this.#child.on('close', () => {
       this.#ended = true;
       this.#wake?.();
     });
   }
 
   ask<Kind extends Answer['kind']>(order: Order, kind: Kind): Promise<Extract<Answer, { kind: Kind }>> {
-    this.#child.send(order);
+    this.#child.stdin.write(`${JSON.stringify(order)}\n`);
     return this.next(kind);
   }
 
@@ -166,6 +174,6 @@ class LoadChild {
   }
 
   end(): void {
-    if (!this.#ended) this.#child.send({ kind: 'close' } satisfies Order);
+    this.#child.stdin.end();
   }
 }

@@ -7,6 +7,8 @@ export interface BenchTarget {
   readonly driver: DriverName;
   /** Settings with which the driver finds the servers. Plain data, because they are sent to another process. */
   readonly settings: DriverSettings;
+  /** A program that follows the orders in place of the load child. */
+  readonly loadCommand?: readonly [program: string, ...args: string[]];
   /** Processes of the servers, for their CPU time. */
   pids(): readonly number[];
   /** Describes what makes an acknowledged write durable. */
@@ -25,7 +27,7 @@ export interface LoadSettings {
 }
 
 /** A driver of the load child, which lists them. */
-export type DriverName = 'conclave' | 'fan-out' | 'etcd' | 'jetstream';
+export type DriverName = 'conclave' | 'fan-out' | 'etcd' | 'jetstream' | 'nats-library';
 
 export type OpenDriver = (settings: DriverSettings) => Promise<LoadDriver>;
 
@@ -35,7 +37,7 @@ export interface LoadDriver {
   close(): void;
 }
 
-/** Parent → load child. */
+/** Parent → load child, which ends with its input. Orders and answers are lines of JSON. */
 export type Order =
   | { readonly kind: 'open'; readonly driver: DriverName; readonly settings: DriverSettings }
   | {
@@ -43,8 +45,7 @@ export type Order =
       readonly inFlight: number;
       readonly warmUpMs: number;
       readonly measureMs: number;
-    }
-  | { readonly kind: 'close' };
+    };
 
 /** Load child → parent. */
 export type Answer =

@@ -1,0 +1,33 @@
+/** The same servers, loaded through their makers' client libraries. Only a checkout has what that needs. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { isCheckout, packageFile } from '../../../src/base/package-files.ts';
+import type { BenchTarget } from './target.ts';
+
+/** Where Debian installs Go libraries. */
+const goPath = '/usr/share/gocode';
+
+/** Returns the target, or what is missing for it. `directory` takes a compiled program. */
+export function withLibrary(target: BenchTarget, directory: string): BenchTarget | string {
+  if (!isCheckout) return `the client library of ${target.name} is measured only in a checkout`;
+  if (target.driver === 'jetstream')
+    return { ...target, name: `${target.name}, nats.js`, driver: 'nats-library' };
+  const program = join(directory, 'etcd-load');
+  const { status } = spawnSync(
+    'go',
+    ['build', '-o', program, packageFile('scripts/support/bench/etcd-load.go')],
+    {
+      env: { ...process.env, GO111MODULE: 'off', GOPATH: goPath },
+      stdio: ['ignore', 'ignore', 'inherit'],
+    },
+  );
+  if (status !== 0)
+    return "etcd's client library cannot be compiled (Debian packages golang-go and golang-etcd-server-dev)";
+  const { nodes, connections, valueBytes } = target.settings;
+  const addresses = nodes.map(({ host, port }) => `${host}:${port}`);
+  return {
+    ...target,
+    name: `${target.name}, Go client`,
+    loadCommand: [program, ...addresses, `${connections}`, `${valueBytes}`],
+  };
+}
