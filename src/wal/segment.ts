@@ -18,9 +18,11 @@ export function segmentNumber(name: string): number | null {
  */
 const PREALLOCATED_MIN_BYTES = 512 * KIB;
 const PREALLOCATION_STEP_BYTES = 1 * MIB;
-const ZERO_WRITE_BYTES = 128 * KIB;
+/** One write of zeros lasts for about this many appends: each has a fixed cost, and a large one delays the appends beside it. */
+const APPENDS_PER_ZERO_WRITE = 32;
+const ZERO_WRITE_BYTES = { min: 128 * KIB, max: 1 * MIB } as const;
 
-const zeros = new Uint8Array(ZERO_WRITE_BYTES);
+const zeros = new Uint8Array(ZERO_WRITE_BYTES.max);
 
 /** An open segment. Appends run one at a time; preallocation runs concurrently, but never in the same range. */
 export class SegmentWriter {
@@ -54,12 +56,11 @@ export class SegmentWriter {
     this.#zeroEnd = Math.max(this.#zeroEnd, end);
     await this.#file.write(bytes, offset, mayBlock);
     await this.#file.sync();
-    const low = Math.min(this.#limit, end + PREALLOCATED_MIN_BYTES);
-    if (this.#fill === null && this.#zeroEnd < low) {
-      this.#fill = this.#fillTo(
-        Math.min(this.#limit, end + PREALLOCATED_MIN_BYTES + PREALLOCATION_STEP_BYTES),
-      );
-    }
+    const { min, max } = ZERO_WRITE_BYTES;
+    const writeBytes = Math.min(max, Math.max(min, APPENDS_PER_ZERO_WRITE * bytes.length));
+    const low = Math.min(this.#limit, end + Math.max(PREALLOCATED_MIN_BYTES, 2 * writeBytes));
+    if (this.#fill === null && this.#zeroEnd < low)
+      this.#fill = this.#fillTo(Math.min(this.#limit, low + PREALLOCATION_STEP_BYTES), writeBytes);
   }
 
   async close(): Promise<void> {
@@ -68,11 +69,11 @@ export class SegmentWriter {
   }
 
   /** Never rejects: the next append reports the error. */
-  async #fillTo(target: number): Promise<void> {
+  async #fillTo(target: number, writeBytes: number): Promise<void> {
     try {
       while (this.#zeroEnd < target) {
         const from = this.#zeroEnd;
-        const bytes = Math.min(ZERO_WRITE_BYTES, target - from);
+        const bytes = Math.min(writeBytes, target - from);
         this.#zeroWrite = this.#file.write(zeros.subarray(0, bytes), from);
         await this.#zeroWrite;
         this.#zeroEnd = from + bytes;
