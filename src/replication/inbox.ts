@@ -3,7 +3,9 @@ import { decodeFrame, encodeFrame, type PeerFrame } from './formats/peer-frames.
 import type { Membership } from './membership/membership.ts';
 import type { Links } from './peers/links.ts';
 import type { GossipBus } from './peers/peer-bus.ts';
+import type { StorageReporter } from './peers/storage-reporter.ts';
 import type { PeerIdentity, PeerTransport } from './ports/peer-transport.ts';
+import type { StateRebuilder } from './repair/state-rebuilder.ts';
 import type { StateVerifier } from './repair/state-verifier.ts';
 import type { Replica } from './replica/replica.ts';
 import { ForwardedProposals } from './requests/forwarded.ts';
@@ -16,17 +18,23 @@ export interface InboxOptions {
   readonly links: Links;
   readonly transport: PeerTransport;
   /** Null while this node takes no part. */
-  readonly replica: () => Pick<Replica<unknown, unknown>, 'status' | 'append' | 'receive' | 'linkUp'> | null;
-  readonly proposals: Pick<Proposals<unknown>, 'refused'>;
+  readonly replica: () => Pick<
+    Replica<unknown, unknown>,
+    'status' | 'append' | 'receive' | 'linkUp' | 'linkDown'
+  > | null;
+  readonly proposals: Pick<Proposals<unknown>, 'refused' | 'linkRenewed'>;
   readonly membership: Membership;
   readonly bus: GossipBus;
   readonly activity: Activity;
   readonly diskSpace: DiskSpaceMonitor;
   readonly verifier: StateVerifier;
+  readonly rebuilder: Pick<StateRebuilder, 'fetchNow'>;
+  readonly storageReporter: StorageReporter;
+  readonly wake: () => void;
   readonly countDropped: (reason: string) => void;
 }
 
-/** Dispatches the frames that peers send. Invalid frames are dropped and counted. */
+/** Dispatches what the transport reports: frames and changes of links. Invalid frames are dropped and counted. */
 export class Inbox {
   readonly #options: InboxOptions;
   readonly #forwarded = new ForwardedProposals(
@@ -47,6 +55,26 @@ export class Inbox {
       // The first notice of the removal did not arrive.
       admission.introduce(from.node);
     } else this.#dispatch(from, frame);
+  }
+
+  linkChanged(peer: PeerIdentity, up: boolean): void {
+    const { links, replica, membership, bus, proposals, storageReporter, rebuilder, wake } = this.#options;
+    const before = links.down(peer.node);
+    if (before !== null) {
+      replica()?.linkDown(before);
+      membership.admission.linkDown(peer.node);
+      bus.setPeer(peer.node, false);
+    }
+    if (up) {
+      links.up(peer);
+      membership.admission.introduce(peer.node);
+      proposals.linkRenewed(peer.node);
+      replica()?.linkUp();
+      storageReporter.sendTo(peer.node);
+      rebuilder.fetchNow();
+      bus.setPeer(peer.node, true);
+    }
+    wake();
   }
 
   #dispatch(from: PeerIdentity, frame: PeerFrame): void {

@@ -1,29 +1,22 @@
 import { assert } from '../base/assert.ts';
 import { defaultSettings } from '../base/config.ts';
-import { Listeners } from '../base/listeners.ts';
 import { LostEntriesError, type MemberId } from '../raft/index.ts';
 import type { AppliedMark } from '../store/state-store.ts';
 import { Activity } from './activity.ts';
+import { EngineEvents } from './engine-events.ts';
 import type { EngineHandle, EngineOptions } from './engine-options.ts';
 import { engineStatus } from './engine-status.ts';
 import { foundedBy, type Member } from './formats/members.ts';
-import { encodeFrame, type StorageReport } from './formats/peer-frames.ts';
+import { encodeFrame } from './formats/peer-frames.ts';
 import { Inbox } from './inbox.ts';
 import { Leadership } from './leadership.ts';
 import { Membership } from './membership/membership.ts';
 import { Links } from './peers/links.ts';
 import { GossipBus } from './peers/peer-bus.ts';
 import { PeerStreamRouter } from './peers/peer-stream-router.ts';
+import { StorageReporter } from './peers/storage-reporter.ts';
 import { pollUntil } from './poll-until.ts';
-import type {
-  AppliedEvents,
-  ChangeOutcome,
-  Engine,
-  EngineStatus,
-  MemberChange,
-  Outcome,
-} from './ports/engine.ts';
-import type { PeerIdentity } from './ports/peer-transport.ts';
+import type { ChangeOutcome, Engine, EngineStatus, MemberChange, Outcome } from './ports/engine.ts';
 import { type RebuildingEngine, StateRebuilder } from './repair/state-rebuilder.ts';
 import { StateVerifier } from './repair/state-verifier.ts';
 import type { AppliedSlice } from './replica/applier.ts';
@@ -56,7 +49,10 @@ export function createEngine<Result, Event>(
   };
 }
 
-class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngine {
+class RaftEngine<Result, Event>
+  extends EngineEvents<Event>
+  implements Engine<Result, Event>, RebuildingEngine
+{
   readonly node: number;
   readonly bus: GossipBus;
   readonly streams: PeerStreamRouter;
@@ -75,26 +71,19 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   readonly #verifier: StateVerifier;
   readonly #membership: Membership;
   readonly #inbox: Inbox;
-  readonly #onApplied = new Listeners<[applied: AppliedEvents<Event>]>();
-  readonly #onReset = new Listeners<[index: number]>();
-  readonly #onMembers = new Listeners<[]>();
-  readonly #onLeader = new Listeners<[leader: number | null]>();
-  readonly onApplied: Engine<Result, Event>['onApplied'] = (listener) => this.#onApplied.add(listener);
-  readonly onReset: Engine<Result, Event>['onReset'] = (listener) => this.#onReset.add(listener);
-  readonly onMembers: Engine<Result, Event>['onMembers'] = (listener) => this.#onMembers.add(listener);
-  readonly onLeader: Engine<Result, Event>['onLeader'] = (listener) => this.#onLeader.add(listener);
+  readonly #storageReporter: StorageReporter;
   readonly #countDropped = (reason: string): void => {
     this.dropped.set(reason, (this.dropped.get(reason) ?? 0) + 1);
   };
   /** Null while this node takes no part. */
   #replica: Replica<Result, Event> | null = null;
-  #storageReport: StorageReport = { isLowOnSpace: false, digest: null };
   #phase: 'new' | 'running' | 'stopping' | 'stopped' = 'new';
   #failed = false;
   #stopping: Promise<void> | null = null;
   #startCommitIndex: number | null = null;
 
   constructor(options: EngineOptions<Result, Event>) {
+    super();
     const { node, clock, random, transport, identity, timings = defaultSettings.timings } = options;
     this.node = node;
     this.#options = options;
@@ -124,8 +113,9 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       isIdle: () => this.#activity.isIdle,
     });
     this.bus = new GossipBus(links, transport);
+    this.#storageReporter = new StorageReporter(transport, links, this.#countDropped);
     this.streams = new PeerStreamRouter(transport, replica);
-    const onChange = (leader: number | null): void => this.#onLeader.notify(leader);
+    const onChange = (leader: number | null): void => this.listeners.leader.notify(leader);
     this.#leadership = new Leadership({ node, self, clock, links, replica, onChange });
     this.#proposals = new Proposals<Result>({
       member: self,
@@ -145,7 +135,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       directory,
       isLeader: () => this.#leadership.leader === node,
       transferLeader: (mayLead) => this.#replica?.transferToHealthy(mayLead),
-      report: (isLowOnSpace) => this.#reportStorage({ isLowOnSpace }),
+      report: (isLowOnSpace) => this.#storageReporter.update({ isLowOnSpace }),
     });
     this.#rebuilder = new StateRebuilder({ ...options, links, engine: this });
     this.#verifier = new StateVerifier({
@@ -186,6 +176,9 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       bus: this.bus,
       diskSpace: this.#diskSpace,
       verifier: this.#verifier,
+      rebuilder: this.#rebuilder,
+      storageReporter: this.#storageReporter,
+      wake,
       countDropped: this.#countDropped,
     });
   }
@@ -197,7 +190,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     const found = await recoverCore(this.#options);
     await machine.load(store.rows(), store.mark?.clusterMs ?? 0);
     transport.onFrame((from, _lane, frame) => this.#guard(() => this.#inbox.receive(from, frame)));
-    transport.onLink((peer, up) => this.#guard(() => this.#onLink(peer, up)));
+    transport.onLink((peer, up) => this.#guard(() => this.#inbox.linkChanged(peer, up)));
     transport.onStream((from, request) => this.streams.serve(from, request));
     transport.setPeers(cluster.nodes.filter(({ id }) => id !== this.node));
     this.#phase = 'running';
@@ -206,7 +199,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       failed: (error) => this.fatal(error),
       digest: (index, digest) => {
         this.#verifier.compare(this.#self, index, digest);
-        this.#reportStorage({ digest: { index, digest } });
+        this.#storageReporter.update({ digest: { index, digest } });
       },
     });
     this.#rebuilder.start(found, discarded?.message ?? null);
@@ -338,35 +331,6 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     this.#leadership.tick();
   }
 
-  #onLink(peer: PeerIdentity, up: boolean): void {
-    const before = this.#links.down(peer.node);
-    if (before !== null) {
-      this.#replica?.linkDown(before);
-      this.#membership.admission.linkDown(peer.node);
-      this.bus.setPeer(peer.node, false);
-    }
-    if (up) {
-      this.#links.up(peer);
-      this.#membership.admission.introduce(peer.node);
-      this.#proposals.linkRenewed(peer.node);
-      this.#replica?.linkUp();
-      this.#sendStorageReport(peer.node);
-      this.#rebuilder.fetchNow();
-      this.bus.setPeer(peer.node, true);
-    }
-    this.#scheduler.wake();
-  }
-
-  #reportStorage(change: Partial<StorageReport>): void {
-    this.#storageReport = { ...this.#storageReport, ...change };
-    for (const node of this.#links.nodes()) this.#sendStorageReport(node);
-  }
-
-  #sendStorageReport(node: number): void {
-    const frame = encodeFrame({ kind: 'storage', ...this.#storageReport });
-    if (!this.#options.transport.send(node, 'control', frame)) this.#countDropped('storage-not-told');
-  }
-
   #join(how: 'found' | 'adopt', members: readonly Member[]): void {
     this.#options.logger.info({ how, members: members.length }, 'joining a new cluster');
     writeFounding(this.#options, foundedBy(members)).then(
@@ -419,7 +383,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   }
 
   #applied({ index, term, proposals, events }: AppliedSlice<Result, Event>): void {
-    if (events.length > 0) this.#onApplied.notify({ index, events });
+    if (events.length > 0) this.listeners.applied.notify({ index, events });
     this.#proposals.applied(proposals, term);
     this.#reads.applied();
   }
@@ -433,13 +397,13 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
 
   #stateReplaced({ index, term }: AppliedMark): void {
     this.#proposals.snapshotInstalled(term);
-    this.#onReset.notify(index);
+    this.listeners.reset.notify(index);
     this.#reads.applied();
   }
 
   membersChanged(): void {
     this.#membership.admission.membersChanged();
-    this.#onMembers.notify();
+    this.listeners.members.notify();
   }
 
   async withdraw(): Promise<KeptLog> {
@@ -456,7 +420,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
 
   stateRebuilt(mark: AppliedMark): void {
     this.#verifier.reset();
-    this.#reportStorage({ digest: null });
+    this.#storageReporter.update({ digest: null });
     this.#guard(() => this.#stateReplaced(mark));
   }
 }
