@@ -27,6 +27,7 @@ export class ChildIndex implements SearchIndex {
   readonly #path: string;
   readonly #clock: Clock;
   readonly #logger: Logger;
+  readonly #isAwaited: () => boolean;
   readonly #waiting = new Map<number, Waiting>();
   #child: ChildProcess | null = null;
   #nextId = 1;
@@ -36,7 +37,9 @@ export class ChildIndex implements SearchIndex {
   /** A new process must not open the file while the old one has it. */
   #retired: Promise<void> | null = null;
 
-  constructor(path: string, clock: Clock, logger: Logger) {
+  /** `isAwaited`: whether a search waits. Only then does a process start at normal priority. */
+  constructor(path: string, clock: Clock, logger: Logger, isAwaited = (): boolean => true) {
+    this.#isAwaited = isAwaited;
     this.#path = path;
     this.#clock = clock;
     this.#logger = logger;
@@ -109,6 +112,7 @@ export class ChildIndex implements SearchIndex {
   #spawn(): ChildProcess {
     const child = startInBackground({ program: 'search-index', args: [this.#path] });
     this.#child = child;
+    if (!this.#isAwaited()) giveWay(child, priorities.search, this.#logger);
     child.on('message', (answer: IndexAnswer) => {
       if (answer.id === null) giveWay(child, priorities.search, this.#logger);
       else this.#take(answer);

@@ -48,6 +48,7 @@ const waitMs = 2_000;
 export class Search {
   readonly #index: SearchIndex;
   readonly #indexer: Indexer;
+  #running = 0;
 
   constructor(index: SearchIndex, options: SearchOptions) {
     this.#index = index;
@@ -68,6 +69,10 @@ export class Search {
     return this.#indexer.missing;
   }
 
+  get isAwaited(): boolean {
+    return this.#running > 0;
+  }
+
   applied(events: readonly ChatEvent[]): void {
     this.#indexer.applied(events);
   }
@@ -77,7 +82,16 @@ export class Search {
   }
 
   /** Rejects with `CodedError` UNAVAILABLE if the index cannot be used now. */
-  async find({ account, conversations, from, hasFile, ...question }: SearchQuestion): Promise<SearchAnswer> {
+  async find(question: SearchQuestion): Promise<SearchAnswer> {
+    this.#running++;
+    try {
+      return await this.#find(question);
+    } finally {
+      this.#running--;
+    }
+  }
+
+  async #find({ account, conversations, from, hasFile, ...question }: SearchQuestion): Promise<SearchAnswer> {
     const complete = await this.#indexer.covers(conversations, waitMs);
     const only: ConversationId | null = conversations.length === 1 ? (conversations[0]?.id ?? null) : null;
     const hits = await this.#index.find({
@@ -93,5 +107,7 @@ export class Search {
 /** Opens the search with its index in `search/` of the data directory. */
 export function openSearch(root: string, options: SearchOptions): Search {
   const { clock, logger } = options;
-  return new Search(new ChildIndex(join(root, 'search', 'index.db'), clock, logger), options);
+  const index = new ChildIndex(join(root, 'search', 'index.db'), clock, logger, () => search.isAwaited);
+  const search: Search = new Search(index, options);
+  return search;
 }

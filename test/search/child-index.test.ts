@@ -1,5 +1,7 @@
+import { getPriority } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import t from 'tap';
+import { priorities } from '../../src/base/background-process.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { sliceItems } from '../../src/base/slices.ts';
 import { systemClock } from '../../src/base/system-clock.ts';
@@ -48,6 +50,20 @@ t.test('search process: reports the progress of more conversations than fit into
   );
   await index.write({ documents: [], progressById, gone: [], removed: [] });
   t.ok(isDeepStrictEqual(await index.readProgress(), new Map(progressById)));
+});
+
+t.test('search process: starts at low priority unless a search waits', async (t) => {
+  for (const isAwaited of [true, false]) {
+    const started = new ChildIndex(temporaryPath(t), systemClock, silentLogger, () => isAwaited);
+    const answered = started.readProgress();
+    // The process is started in a microtask, and cannot have reported yet.
+    await Promise.resolve();
+    const lowered = Math.min(19, getPriority() + priorities.search);
+    t.equal(getPriority(started.pid ?? -1), isAwaited ? getPriority() : lowered);
+    await answered;
+    t.equal(getPriority(started.pid ?? -1), lowered);
+    await started.stop();
+  }
 });
 
 t.test('search process: `stop` ends the process, and later requests are rejected', async (t) => {
