@@ -58,6 +58,7 @@ export class Indexer {
   #timer: Timer | null = null;
   #running: Promise<void> | null = null;
   #failures = 0;
+  #awaitsFirstMessage = false;
   #wasFull = false;
   #arrived = 0;
   #countedMs = 0;
@@ -72,7 +73,7 @@ export class Indexer {
     this.#timer = this.#options.clock.after(startDelayMs, () => {
       this.#timer = null;
       if (hasMessages(this.#options.view)) this.#schedule(0);
-      else this.start();
+      else this.#awaitsFirstMessage = true;
     });
   }
 
@@ -105,12 +106,13 @@ export class Indexer {
         this.#gone.add(event.group);
       }
     }
-    if (this.#behind.size > 0 || this.#gone.size > 0) this.#schedule(this.#pauseMs());
+    const isFirst = this.#awaitsFirstMessage && this.#arrived > 0;
+    if (isFirst || this.#behind.size > 0 || this.#gone.size > 0) this.#schedule(this.#pauseMs());
   }
 
   /** The state was replaced without events. */
   reset(): void {
-    if (this.#progressById !== null) this.#schedule(longPauseMs);
+    if (this.#progressById !== null || this.#awaitsFirstMessage) this.#schedule(longPauseMs);
     this.#progressById = null;
     this.#isLooking = false;
   }
@@ -175,6 +177,7 @@ export class Indexer {
   /** Writes one transaction. Returns whether there was anything to write. Never rejects. */
   async #round(): Promise<boolean> {
     let hasWritten = false;
+    this.#awaitsFirstMessage = false;
     try {
       if (!this.#options.hasFreeSpace()) throw new Error('the disk is low on space');
       const progressById = this.#progressById ?? (await this.#look());

@@ -328,3 +328,24 @@ t.test('indexer: removes many conversations in transactions of limited size', as
   await indexer.stop();
   await index.stop();
 });
+
+t.test('indexer: a node that had no messages after two minutes begins with the first one', async (t) => {
+  const { nodes, stop } = await startNodes(1);
+  t.teardown(stop);
+  const { engine, httpPort } = nodes[0] ?? node;
+  const index = new LocalIndex(temporaryPath(t));
+  const clock = new VirtualClock();
+  const ports = { view: engine.machine, store: engine.store, index, clock, logger: silentLogger };
+  const indexer = new Indexer({ ...ports, hasFreeSpace: () => true });
+  engine.onApplied(({ events }) => indexer.applied(events));
+  indexer.start();
+  const eve = await NativeClient.join(httpPort, 'eve');
+  await clock.advance(121_000);
+  t.equal(indexer.missing, null, 'the index is not opened');
+  await eve.change({ op: 'send', to: 'eve', text: 'first' });
+  await clock.advance(1_000);
+  t.equal(indexer.missing === null, false, 'opened within a second');
+  await advanceUntil(clock, () => indexer.missing === 0);
+  await indexer.stop();
+  await index.stop();
+});
