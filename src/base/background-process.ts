@@ -28,7 +28,7 @@ export function startInBackground({ program, args = [], env = {} }: BackgroundPr
 /** Added to the node's nice value. Beside a busy thread, hashing gets a third of the core, since logins wait for it; search gets a tenth. */
 export const priorities = { hashing: 3, search: 10 } as const;
 
-/** If somebody waits for the process, call it once that has started: on a busy machine, starting at low priority takes seconds. */
+/** Lowers the priority. On a busy machine, a start at low priority takes seconds: if a user waits, call this after the start. */
 export function giveWay(child: ChildProcess, priority: number, logger: Logger): void {
   if (child.pid === undefined) return;
   try {

@@ -1,9 +1,9 @@
 import { assert } from '../base/assert.ts';
 import { defaultSettings } from '../base/config.ts';
+import { Listeners } from '../base/listeners.ts';
 import { LostEntriesError, type MemberId } from '../raft/index.ts';
 import type { AppliedMark } from '../store/state-store.ts';
 import { Activity } from './activity.ts';
-import { EngineEvents } from './engine-events.ts';
 import type { EngineHandle, EngineOptions } from './engine-options.ts';
 import { engineStatus } from './engine-status.ts';
 import { foundedBy, type Member } from './formats/members.ts';
@@ -16,7 +16,14 @@ import { GossipBus } from './peers/peer-bus.ts';
 import { PeerStreamRouter } from './peers/peer-stream-router.ts';
 import { StorageReporter } from './peers/storage-reporter.ts';
 import { pollUntil } from './poll-until.ts';
-import type { ChangeOutcome, Engine, EngineStatus, MemberChange, Outcome } from './ports/engine.ts';
+import type {
+  AppliedEvents,
+  ChangeOutcome,
+  Engine,
+  EngineStatus,
+  MemberChange,
+  Outcome,
+} from './ports/engine.ts';
 import { type RebuildingEngine, StateRebuilder } from './repair/state-rebuilder.ts';
 import { StateVerifier } from './repair/state-verifier.ts';
 import type { AppliedSlice } from './replica/applier.ts';
@@ -49,10 +56,7 @@ export function createEngine<Result, Event>(
   };
 }
 
-class RaftEngine<Result, Event>
-  extends EngineEvents<Event>
-  implements Engine<Result, Event>, RebuildingEngine
-{
+class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngine {
   readonly node: number;
   readonly bus: GossipBus;
   readonly streams: PeerStreamRouter;
@@ -72,6 +76,14 @@ class RaftEngine<Result, Event>
   readonly #membership: Membership;
   readonly #inbox: Inbox;
   readonly #storageReporter: StorageReporter;
+  readonly #onApplied = new Listeners<[applied: AppliedEvents<Event>]>();
+  readonly #onReset = new Listeners<[index: number]>();
+  readonly #onMembers = new Listeners<[]>();
+  readonly #onLeader = new Listeners<[leader: number | null]>();
+  readonly onApplied: Engine<Result, Event>['onApplied'] = (listener) => this.#onApplied.add(listener);
+  readonly onReset: Engine<Result, Event>['onReset'] = (listener) => this.#onReset.add(listener);
+  readonly onMembers: Engine<Result, Event>['onMembers'] = (listener) => this.#onMembers.add(listener);
+  readonly onLeader: Engine<Result, Event>['onLeader'] = (listener) => this.#onLeader.add(listener);
   readonly #countDropped = (reason: string): void => {
     this.dropped.set(reason, (this.dropped.get(reason) ?? 0) + 1);
   };
@@ -83,7 +95,6 @@ class RaftEngine<Result, Event>
   #startCommitIndex: number | null = null;
 
   constructor(options: EngineOptions<Result, Event>) {
-    super();
     const { node, clock, random, transport, identity, timings = defaultSettings.timings } = options;
     this.node = node;
     this.#options = options;
@@ -115,7 +126,7 @@ class RaftEngine<Result, Event>
     this.bus = new GossipBus(links, transport);
     this.#storageReporter = new StorageReporter(transport, links, this.#countDropped);
     this.streams = new PeerStreamRouter(transport, replica);
-    const onChange = (leader: number | null): void => this.listeners.leader.notify(leader);
+    const onChange = (leader: number | null): void => this.#onLeader.notify(leader);
     this.#leadership = new Leadership({ node, self, clock, links, replica, onChange });
     this.#proposals = new Proposals<Result>({
       member: self,
@@ -383,7 +394,7 @@ class RaftEngine<Result, Event>
   }
 
   #applied({ index, term, proposals, events }: AppliedSlice<Result, Event>): void {
-    if (events.length > 0) this.listeners.applied.notify({ index, events });
+    if (events.length > 0) this.#onApplied.notify({ index, events });
     this.#proposals.applied(proposals, term);
     this.#reads.applied();
   }
@@ -397,13 +408,13 @@ class RaftEngine<Result, Event>
 
   #stateReplaced({ index, term }: AppliedMark): void {
     this.#proposals.snapshotInstalled(term);
-    this.listeners.reset.notify(index);
+    this.#onReset.notify(index);
     this.#reads.applied();
   }
 
   membersChanged(): void {
     this.#membership.admission.membersChanged();
-    this.listeners.members.notify();
+    this.#onMembers.notify();
   }
 
   async withdraw(): Promise<KeptLog> {

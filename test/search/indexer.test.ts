@@ -344,7 +344,7 @@ t.test('indexer: a node that had no messages after two minutes begins with the f
   t.equal(indexer.missing, null, 'the index is not opened');
   await eve.change({ op: 'send', to: 'eve', text: 'first' });
   await clock.advance(1_000);
-  t.equal(indexer.missing === null, false, 'opened within a second');
+  t.not(indexer.missing, null, 'opened within a second');
   await advanceUntil(clock, () => indexer.missing === 0);
   await indexer.stop();
   await index.stop();

@@ -30,3 +30,23 @@ t.test('segment: zeros never overwrite records, in whatever order concurrent wri
     t.equal(content.indexOf(0), end, `seed ${seed}`);
   }
 });
+
+t.test('segment: large appends make large writes of zeros, and small ones small writes', async (t) => {
+  for (const [appendBytes, zeroBytes] of [
+    [256, 128 * KIB],
+    [64 * KIB, MIB],
+  ] as const) {
+    const sizes: number[] = [];
+    const disk = new MemoryDisk();
+    disk.open = async () => ({
+      write: async (bytes) => void sizes.push(bytes.length),
+      sync: async () => undefined,
+      truncate: async () => undefined,
+      close: async () => undefined,
+    });
+    const writer = await SegmentWriter.open(disk, 'segment', 0, 16 * MIB);
+    await writer.append(new Uint8Array(appendBytes), 0);
+    await writer.close();
+    t.same([...new Set(sizes)], [appendBytes, zeroBytes]);
+  }
+});

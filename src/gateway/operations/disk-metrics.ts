@@ -4,7 +4,7 @@ import { Counter, Histogram } from 'prom-client';
 /** In seconds: from a fast NVMe disk to delays that cause elections. */
 const buckets = [0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
 
-/** Log writes are counted in groups, or when the metrics are read: a commit waits for each of them. */
+/** Counting a log write at once would delay its commit. So they are counted in groups of this size, and when the metrics are read. */
 const groupWrites = 256;
 
 interface Written {

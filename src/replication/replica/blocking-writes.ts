@@ -15,7 +15,7 @@ export interface BlockingWritesOptions {
   readonly isUnusedFollower: () => boolean;
 }
 
-/** Decides when the thread waits for a log write itself, which saves the trip through the thread pool (docs/decisions/log-and-disk.md). */
+/** Decides which log writes are synchronous, and so save the trip through the thread pool (docs/decisions/log-and-disk.md). */
 export class BlockingWrites {
   readonly #options: BlockingWritesOptions;
   #streak = 0;

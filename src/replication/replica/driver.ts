@@ -55,7 +55,7 @@ export interface DriverPorts {
   apply(message: Message): void;
   reads(states: readonly ReadState[]): void;
   roleChanged(state: SoftState): void;
-  /** Whether the thread may wait itself for the write of these entries. */
+  /** Whether these entries may be written synchronously. */
   mayBlock(entries: readonly Entry[]): boolean;
   /** Payload bytes that were passed to the log. */
   appended(bytes: number): void;
@@ -240,7 +240,7 @@ export class Driver {
     return this.#node.applyConfChange(change);
   }
 
-  /** Processes the core's output. Must not be called from within a port. The caller sends the messages afterwards. */
+  /** Processes the core's output. Must not be called from within a port. The caller flushes the sent messages afterwards. */
   drain(): void {
     this.#isDraining = true;
     while (!this.#stopped && this.#node.hasReady()) {
