@@ -3,10 +3,10 @@ import { runInNewContext } from 'node:vm';
 import type { Clock } from './clock.ts';
 import { MIB } from './limits.ts';
 
-const softLimitBytes = 128 * MIB;
+const softLimitBytes = 96 * MIB;
 const growthPercent = { min: 30, max: 300 } as const;
 const checkMs = 10_000;
-const largeHeapBytes = 96 * MIB;
+const largeHeapBytes = 80 * MIB;
 
 /**
  * Lets the heap grow to `softLimitBytes` between full garbage collections, within `growthPercent`. V8's own headroom is a multiple of the heap,

@@ -28,6 +28,7 @@ import type {
   ChatEvent,
   ConversationId,
   DeliveryReceipt,
+  NamedAccount,
   ReceiptData,
   Result,
   SessionId,
@@ -141,7 +142,7 @@ export class ChatMachine implements ChatView {
   }
 
   isConfusable(name: string): boolean {
-    return this.#tables.accounts.isConfusable(name);
+    return this.#tables.accounts.names.isConfusable(name);
   }
 
   accountByEmail(email: string): Account | undefined {
@@ -223,12 +224,16 @@ export class ChatMachine implements ChatView {
     return this.#tables.lastLogins.get(account);
   }
 
-  accounts(): readonly Account[] {
-    return this.#tables.accounts.inOrder();
+  accounts(): Iterable<Account> {
+    return this.#tables.accounts.frozen();
   }
 
-  searchAccounts(pattern: string): readonly Account[] {
-    return this.#tables.accounts.search(pattern);
+  accountNames(): readonly NamedAccount[] {
+    return this.#tables.accounts.names.inOrder;
+  }
+
+  searchAccounts(pattern: string): readonly NamedAccount[] {
+    return this.#tables.accounts.names.search(pattern);
   }
 
   session(id: SessionId): SessionView | undefined {

@@ -1,16 +1,17 @@
 /** Decodes stored rows. Rows of one kind may need those of another, so all are decoded before any is used. */
 import { CodedError } from '../base/errors.ts';
 import { PackedMap } from '../base/packed-map.ts';
+import { AccountKeys } from './accounts/accounts.ts';
 import { devicesRow, profileRow } from './accounts/profiles.ts';
 import { pushCursorRow, pushSubscriptionRow } from './accounts/push-subscriptions.ts';
 import { lobbyId, storedConversation } from './conversations/conversation.ts';
 import { importTicketRow, originRow } from './conversations/imports.ts';
 import { preferencesRow } from './conversations/preferences.ts';
 import {
+  accountRow,
   administratorInvitationRow,
   administratorRow,
   attemptRow,
-  decodeAccount,
   disabledRow,
   guestLeaseRow,
   identityRow,
@@ -40,12 +41,9 @@ import {
   rowPrefix,
 } from './rows/row-codec.ts';
 import { keyedAnswerRow } from './sessions/keyed-answers.ts';
+import type { Account } from './vocabulary/types.ts';
 
 const kinds = {
-  accounts: {
-    prefix: rowPrefix.account,
-    decode: (id: string, value: Uint8Array) => decodeAccount(Number(id), value),
-  },
   conversations: { prefix: rowPrefix.conversation, decode: storedConversation },
   groups: { prefix: rowPrefix.group, decode: decodeGroup },
   members: { prefix: rowPrefix.member, decode: decodeMembership },
@@ -81,6 +79,7 @@ const kinds = {
 
 /** These stay encoded. */
 const packedKinds = {
+  accounts: accountRow,
   amendmentHeads: amendmentHeadRow,
   amendedMessages: amendedMessageRow,
   threads: threadRow,
@@ -93,7 +92,7 @@ const packedKinds = {
 type Kind = keyof typeof kinds;
 export type DecodedRows = {
   readonly [Name in Kind]: NonNullable<ReturnType<(typeof kinds)[Name]['decode']>>[];
-} & Readonly<Record<keyof typeof packedKinds, PackedMap>>;
+} & Readonly<Record<keyof typeof packedKinds, PackedMap>> & { readonly accountKeys: AccountKeys };
 
 /** The rows of one kind that were read so far. */
 interface Collected {
@@ -111,6 +110,7 @@ export class RowLoader {
   );
   /** Conversations that have amended messages, each with the key of one of them. */
   readonly #amended = new Map<string, string>();
+  readonly #accountKeys = new AccountKeys();
 
   /** Throws `CodedError` DATA_DAMAGED naming a row that cannot be decoded. */
   add(key: string, value: Uint8Array): void {
@@ -122,14 +122,16 @@ export class RowLoader {
     }
     if (Array.isArray(kind.rows)) kind.rows.push(row);
     else kind.rows.set(id, value);
+    if (prefix === rowPrefix.account) this.#accountKeys.add(row as Account);
     if (prefix === rowPrefix.amended) this.#amended.set(id.slice(0, id.lastIndexOf('/')), key);
   }
 
   /** Throws `CodedError` DATA_DAMAGED naming a row whose parent is missing. */
   finish(): DecodedRows {
-    const rows = Object.fromEntries(
-      Array.from(this.#byPrefix.values(), ({ name, rows }) => [name, rows]),
-    ) as DecodedRows;
+    const rows = {
+      ...Object.fromEntries(Array.from(this.#byPrefix.values(), ({ name, rows }) => [name, rows])),
+      accountKeys: this.#accountKeys,
+    } as DecodedRows;
     checkGroups(rows);
     for (const [conversation, key] of this.#amended) {
       if (rows.amendmentHeads.get(conversation) === undefined)

@@ -68,7 +68,7 @@ export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
 }
 
 export function restoreTables(tables: Tables, rows: DecodedRows): void {
-  tables.accounts.restore(rows.accounts);
+  tables.accounts.restore(rows.accounts, rows.accountKeys);
   tables.conversations.restore(rows.conversations, rows.groups, rows.members);
   tables.senders.restore(rows.counters, rows.receipts);
   tables.sessions.restore(rows.sessions);

@@ -166,7 +166,7 @@ export class Gateway {
       status: () => this.#status(),
       counters,
       subscribers: () => delivery.hub.subscribers,
-      accounts: () => view.accounts().length,
+      accounts: () => view.accountNames().length,
     });
   }
 

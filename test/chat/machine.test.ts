@@ -202,7 +202,8 @@ t.test(
           uninterrupted.machine.digest() === restarted.machine.digest() &&
           sameEntries(uninterrupted.rows, restarted.rows) &&
           sameEntries(uninterrupted.streams, restarted.streams) &&
-          JSON.stringify(uninterrupted.machine.accounts()) === JSON.stringify(restarted.machine.accounts())
+          JSON.stringify([...uninterrupted.machine.accounts()]) ===
+            JSON.stringify([...restarted.machine.accounts()])
         );
       }),
       { numRuns: 200 },
@@ -301,7 +302,7 @@ t.test(
         const machine = new ChatMachine();
         const rows = new Map(world.rows).set(key, bad);
         await t.rejects(machine.load(inKeyOrder(rows)), { code: 'DATA_DAMAGED', message: new RegExp(key) });
-        t.equal(machine.accounts().length + machine.takeChanges().puts.size, 0);
+        t.equal(machine.accountNames().length + machine.takeChanges().puts.size, 0);
       }
     }
     const orphaned = new Map(world.rows);

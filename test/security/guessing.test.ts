@@ -372,5 +372,5 @@ t.test('guessing: a retry gets the stored answer even if a limit was reached sin
   const again = await NativeClient.greet(two.httpPort, credentials);
   await ask(again);
   t.equal(two.hasher.hashes + two.hasher.verifications, before, 'the retry is not hashed again');
-  t.equal(two.engine.machine.accounts().length, 1);
+  t.equal(two.engine.machine.accountNames().length, 1);
 });

@@ -130,7 +130,7 @@ t.test('names: control characters, other scripts and confusable names are refuse
     const answer = said(world.raw(register(name)));
     t.ok(answer === 'BAD_NAME' || answer === 'NAME_TAKEN', `${JSON.stringify(name)}: ${answer}`);
   }
-  t.equal(world.machine.accounts().length, 1);
+  t.equal(world.machine.accountNames().length, 1);
 });
 
 t.test(

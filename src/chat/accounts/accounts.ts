@@ -1,171 +1,148 @@
-/** Accounts by id, name and e-mail address (ignoring case), and sorted by name. */
+/** Accounts by id, name and e-mail address. They stay encoded, and only those in use are also kept as objects. */
 import { assert } from '../../base/assert.ts';
-import { limits } from '../../base/limits.ts';
-import { firstAbove } from '../../base/sorted.ts';
-import { isGlob, matchesGlob } from '../names/glob.ts';
-import { foldName, isName } from '../names/names.ts';
-import { skeletonOf } from '../names/skeleton.ts';
-import { encodeAccount } from '../rows/account-rows.ts';
+import type { PackedMap } from '../../base/packed-map.ts';
+import { foldName } from '../names/names.ts';
+import { accountRow } from '../rows/account-rows.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
-import { rowPrefix } from '../rows/row-codec.ts';
-import type { Account, AccountId } from '../vocabulary/types.ts';
+import { type PackedRows, PackedTable } from '../rows/packed-table.ts';
+import type { Account, AccountId, NamedAccount } from '../vocabulary/types.ts';
+import { AccountNames } from './account-names.ts';
 
+/** More than the people of a crowded node. When it is reached, the accounts in use are decoded anew. */
+export const decodedAccounts = 16_384;
+
+/** What finds the stored accounts. Collected while their rows are checked, which saves a start from decoding them twice. */
+export class AccountKeys {
+  readonly names: NamedAccount[] = [];
+  readonly idsByEmail = new Map<string, AccountId>();
+
+  add({ id, name, email }: Account): void {
+    this.names.push({ id, name });
+    if (email !== null) this.idsByEmail.set(foldName(email), id);
+  }
+}
+
+/** Two reads of an account may return different objects. */
 export class Accounts {
-  readonly #changes: ChangeSet;
-  readonly #byId = new Map<AccountId, Account>();
-  readonly #byFoldedName = new Map<string, Account>();
-  readonly #byFoldedEmail = new Map<string, Account>();
-  /** Counts the names of each appearance: ASCII ones and others. Null until a name is not ASCII. */
-  #appearances: Map<string, { plain: number; other: number }> | null = null;
-  /** Sorted. Parallel to `#inOrder`. */
-  readonly #foldedNames: string[] = [];
-  readonly #inOrder: Account[] = [];
-  /** Cache for imports; null after a change. */
-  #byUuid: ReadonlyMap<string, AccountId> | null = null;
+  readonly #rows: PackedTable<Account>;
+  #names = new AccountNames();
+  #idsByEmail = new Map<string, AccountId>();
+  readonly #decodedById = new Map<AccountId, Account>();
+  readonly #decodedByName = new Map<string, Account>();
+  /** For imports; null until one needs it, and after a deletion. */
+  #byUuid: Map<string, NamedAccount> | null = null;
 
   constructor(changes: ChangeSet) {
-    this.#changes = changes;
+    this.#rows = new PackedTable(changes, accountRow);
+  }
+
+  get names(): Pick<AccountNames, 'inOrder' | 'search' | 'isConfusable'> {
+    return this.#names;
   }
 
   byId(id: AccountId): Account | undefined {
-    return this.#byId.get(id);
+    return this.#decodedById.get(id) ?? this.#decode(id);
   }
 
   byName(name: string): Account | undefined {
-    return this.#byFoldedName.get(foldName(name));
+    const folded = foldName(name);
+    return this.#decodedByName.get(folded) ?? this.#decode(this.#names.idOf(folded));
   }
 
   byEmail(email: string): Account | undefined {
-    return this.#byFoldedEmail.get(foldName(email));
+    const id = this.#idsByEmail.get(foldName(email));
+    return id === undefined ? undefined : this.byId(id);
   }
 
   /** If several accounts have the UUID, the first by name. */
   idOfUuid(uuid: string): AccountId | undefined {
-    this.#byUuid ??= new Map(this.#inOrder.toReversed().map((account) => [account.uuid, account.id]));
-    return this.#byUuid.get(uuid);
-  }
-
-  /** Whether the name looks like an existing one. ASCII names never conflict with each other: `bob1` and `bobl` may both exist. */
-  isConfusable(name: string): boolean {
-    this.#prepareFor(name);
-    const alike = this.#appearances?.get(skeletonOf(name));
-    if (alike === undefined) return false;
-    return alike.other > 0 || (alike.plain > 0 && !isName(name));
-  }
-
-  /** Sorted by folded name. */
-  inOrder(): readonly Account[] {
-    return this.#inOrder;
-  }
-
-  search(pattern: string): readonly Account[] {
-    if (pattern.length > limits.searchPatternChars) return [];
-    const folded = foldName(pattern);
-    if (isGlob(folded)) {
-      return this.#inOrder.filter((_, at) => matchesGlob(this.#foldedNames[at] ?? '', folded));
+    if (this.#byUuid === null) {
+      this.#byUuid = new Map();
+      for (const account of this.#rows.values()) this.#noteUuid(account);
     }
-    const from = this.#positionOf(folded);
-    let to = from;
-    while (this.#foldedNames[to]?.startsWith(folded)) to++;
-    return this.#inOrder.slice(from, to);
+    return this.#byUuid.get(uuid)?.id;
+  }
+
+  /** Sorted by name. Later changes do not affect it. */
+  frozen(): Iterable<Account> {
+    return accountsIn(this.#rows.copy(), [...this.#names.inOrder]);
   }
 
   add(account: Account): void {
-    const folded = this.#index(account);
-    const position = this.#positionOf(folded);
-    this.#foldedNames.splice(position, 0, folded);
-    this.#inOrder.splice(position, 0, account);
-    this.#changes.put(rowOf(account));
+    this.#names.add(account);
+    this.#noteUuid(account);
+    this.#put(account);
   }
 
-  /** Id and name must stay the same. */
   replace(account: Account): void {
-    const before = this.#byId.get(account.id);
-    assert(before?.name === account.name, 'an account keeps its id and its name');
-    const folded = foldName(account.name);
-    if (before.email !== null) this.#byFoldedEmail.delete(foldName(before.email));
-    this.#set(account, folded);
-    this.#inOrder[this.#positionOf(folded)] = account;
-    this.#changes.put(rowOf(account));
+    const before = this.byId(account.id);
+    assert(before?.name === account.name && before.uuid === account.uuid, 'an account keeps name and UUID');
+    this.#forget(before);
+    this.#put(account);
   }
 
   remove(id: AccountId): void {
-    const account = this.#byId.get(id);
+    const account = this.byId(id);
     if (account === undefined) return;
-    const folded = foldName(account.name);
-    if (account.email !== null) this.#byFoldedEmail.delete(foldName(account.email));
-    this.#byId.delete(id);
-    this.#byFoldedName.delete(folded);
-    this.#countAppearance(account, -1);
+    this.#forget(account);
+    this.#names.remove(account.name);
     this.#byUuid = null;
-    const position = this.#positionOf(folded);
-    this.#foldedNames.splice(position, 1);
-    this.#inOrder.splice(position, 1);
-    this.#changes.delete(rowOf(account));
+    this.#rows.delete(String(id));
   }
 
-  restore(all: readonly Account[]): void {
-    const named = all.map((account) => ({ account, folded: this.#index(account) }));
-    named.sort((a, b) => (a.folded < b.folded ? -1 : 1));
-    for (const { account, folded } of named) {
-      this.#foldedNames.push(folded);
-      this.#inOrder.push(account);
-    }
+  restore(rows: PackedMap, { names, idsByEmail }: AccountKeys): void {
+    this.#rows.restore(rows);
+    this.#names = new AccountNames(names);
+    this.#idsByEmail = idsByEmail;
   }
 
   rows(): Iterable<Row> {
-    return this.#inOrder.map(rowOf);
+    return this.#rows.rows();
   }
 
   clear(): void {
-    this.#byId.clear();
-    this.#byFoldedName.clear();
-    this.#byFoldedEmail.clear();
-    this.#appearances = null;
+    this.#rows.clear();
+    this.#names = new AccountNames();
+    this.#idsByEmail.clear();
     this.#byUuid = null;
-    this.#foldedNames.length = 0;
-    this.#inOrder.length = 0;
+    this.#forgetDecoded();
   }
 
-  /** Returns the folded name. */
-  #index(account: Account): string {
-    this.#prepareFor(account.name);
-    const folded = foldName(account.name);
-    this.#set(account, folded);
-    this.#countAppearance(account, 1);
-    this.#byUuid = null;
-    return folded;
+  #put(account: Account): void {
+    if (account.email !== null) this.#idsByEmail.set(foldName(account.email), account.id);
+    this.#rows.put(account);
   }
 
-  #set(account: Account, folded: string): void {
-    this.#byId.set(account.id, account);
-    this.#byFoldedName.set(folded, account);
-    if (account.email !== null) this.#byFoldedEmail.set(foldName(account.email), account);
+  #forget({ id, name, email }: Account): void {
+    if (email !== null) this.#idsByEmail.delete(foldName(email));
+    this.#decodedById.delete(id);
+    this.#decodedByName.delete(foldName(name));
   }
 
-  #prepareFor(name: string): void {
-    if (this.#appearances !== null || isName(name)) return;
-    this.#appearances = new Map();
-    for (const account of this.#byId.values()) this.#countAppearance(account, 1);
+  #decode(id: AccountId | undefined): Account | undefined {
+    const account = id === undefined ? undefined : this.#rows.get(String(id));
+    if (account === undefined) return undefined;
+    if (this.#decodedById.size >= decodedAccounts) this.#forgetDecoded();
+    this.#decodedById.set(account.id, account);
+    this.#decodedByName.set(foldName(account.name), account);
+    return account;
   }
 
-  #countAppearance(account: Account, by: 1 | -1): void {
-    if (this.#appearances === null) return;
-    const skeleton = skeletonOf(account.name);
-    const alike = this.#appearances.get(skeleton) ?? { plain: 0, other: 0 };
-    if (isName(account.name)) alike.plain += by;
-    else alike.other += by;
-    if (alike.plain + alike.other > 0) this.#appearances.set(skeleton, alike);
-    else this.#appearances.delete(skeleton);
+  #forgetDecoded(): void {
+    this.#decodedById.clear();
+    this.#decodedByName.clear();
   }
 
-  /** Of the first name that is not below `folded`. */
-  #positionOf(folded: string): number {
-    return firstAbove(this.#foldedNames, (name) => name >= folded);
+  #noteUuid({ id, name, uuid }: Account): void {
+    const known = this.#byUuid?.get(uuid);
+    if (known === undefined || foldName(name) < foldName(known.name)) this.#byUuid?.set(uuid, { id, name });
   }
 }
 
-/** Accounts are immutable, so each change has a row of its own. */
-function rowOf(account: Account): Row {
-  return { key: rowPrefix.account + account.id, noted: false, encode: () => encodeAccount(account) };
+function* accountsIn(rows: PackedRows<Account>, names: readonly NamedAccount[]): Generator<Account> {
+  for (const { id } of names) {
+    const account = rows.get(String(id));
+    assert(account !== undefined, 'every name is that of an account');
+    yield account;
+  }
 }

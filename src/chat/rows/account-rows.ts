@@ -55,6 +55,13 @@ export function decodeAccount(id: AccountId, value: Uint8Array): Account | null 
   });
 }
 
+export const accountRow: RowType<string, Account> = {
+  prefix: rowPrefix.account,
+  idOf: ({ id }) => String(id),
+  encode: encodeAccount,
+  decode: (id, value) => decodeAccount(Number(id), value),
+};
+
 function readKind(reader: ByteReader): AccountKind {
   const kind = kinds[reader.byte()];
   if (kind === undefined) throw new MalformedBytes('unknown kind of account');

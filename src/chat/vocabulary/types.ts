@@ -39,6 +39,8 @@ export interface Account {
   readonly email: string | null;
 }
 
+export type NamedAccount = Pick<Account, 'id' | 'name'>;
+
 /** The account that makes a request. The gateway has authenticated it; `apply` checks that its credential is still valid. */
 export interface Actor {
   readonly account: AccountId;

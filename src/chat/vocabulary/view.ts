@@ -18,6 +18,7 @@ import type {
   ConversationId,
   DeliveryReceipt,
   MembershipData,
+  NamedAccount,
   ReceiptData,
   SessionId,
 } from './types.ts';
@@ -62,9 +63,11 @@ export interface ChatView {
   /** Known only where each user may have a single session. */
   lastLogin(account: AccountId): LastLogin | undefined;
   /** Sorted by lower-cased name. */
-  accounts(): readonly Account[];
+  accountNames(): readonly NamedAccount[];
+  /** In the same order. Can be read once, over several turns: later entries do not affect it. */
+  accounts(): Iterable<Account>;
   /** By prefix, or by glob if the pattern contains `*` or `?`. Ignores case. Linear in name and pattern. */
-  searchAccounts(pattern: string): readonly Account[];
+  searchAccounts(pattern: string): readonly NamedAccount[];
   session(id: SessionId): SessionView | undefined;
   /** Whether the answer to the account's request with that key is stored. A retry gets it. */
   hasKeyedAnswer(account: AccountId, key: string): boolean;

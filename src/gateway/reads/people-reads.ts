@@ -14,7 +14,7 @@ export function readPeople(
   view: ChatView,
   request: Extract<ReadRequest, { op: 'people' }>,
 ): readonly PersonEntry[] {
-  const accounts = request.user === undefined ? view.accounts() : [accountNamed(view, request.user)];
+  const accounts = request.user === undefined ? view.accountNames() : [accountNamed(view, request.user)];
   return pageOf(accounts, ({ name }) => name, request).map(({ id }) => personOf(view, id));
 }
 

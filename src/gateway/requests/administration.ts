@@ -73,10 +73,12 @@ export class Administration {
   ): Promise<Administered<{ readonly users: readonly AccountEntry[]; readonly more: boolean }>> {
     const refused = await this.#catchUp();
     if (refused !== null) return refused;
-    const all = this.#options.view.accounts();
+    const { view } = this.#options;
+    const all = view.accountNames();
     const folded = foldName(after);
     const from = all.findIndex(({ name }) => foldName(name) > folded);
-    const users = from < 0 ? [] : all.slice(from, from + limit).map((account) => this.#entry(account));
+    const page = from < 0 ? [] : all.slice(from, from + limit);
+    const users = page.flatMap(({ id }) => view.accountById(id) ?? []).map((account) => this.#entry(account));
     return { kind: 'done', value: { users, more: from >= 0 && from + limit < all.length } };
   }
 

@@ -56,7 +56,7 @@ export class ReadService {
       case 'profile':
         return accounts.profileOf(context);
       case 'users':
-        return receipt({ op: 'users', users: this.#entries(view.accounts()) });
+        return receipt({ op: 'users', users: this.#entries(view.accountNames()) });
       case 'search':
         if (request.pattern.length > limits.searchPatternChars) return rejection('TOO_LONG');
         return receipt({ op: 'search', users: this.#entries(view.searchAccounts(request.pattern)) });

@@ -7,12 +7,14 @@ import type { ExportLine } from './file-exporter.ts';
 
 export class ExportedAccounts {
   /** Those that differ from the default. */
-  readonly profiles: ProfileData[] = [];
-  readonly receipts: ReceiptData[] = [];
-  /** Sorted by name. Accounts are immutable: a reference is a copy. */
-  readonly #accounts: readonly Account[];
+  profiles: ProfileData[] = [];
+  receipts: ReceiptData[] = [];
+  /** Sorted by name, with guests. */
+  readonly #accounts: Iterable<Account>;
   /** Parallel to `#accounts`. */
   readonly #sent: readonly number[];
+  /** Of the exported accounts, in their order. */
+  readonly #uuids: string[] = [];
   readonly #disabled = new Set<AccountId>();
   readonly #formerUuids = new Map<AccountId, string>();
   readonly #positions = new Map<AccountId, number>();
@@ -23,15 +25,13 @@ export class ExportedAccounts {
 
   /** Copies what later entries could change. */
   constructor(view: ChatView) {
-    this.#accounts = view.accounts().filter(({ kind }) => kind !== 'guest');
-    this.#sent = this.#accounts.map(({ id }) => view.sentBy(id));
-    for (const account of this.#accounts) {
-      const { id } = account;
+    this.#accounts = view.accounts();
+    this.#sent = view.accountNames().map(({ id }) => view.sentBy(id));
+    for (const { id } of view.accountNames()) {
       const profile = view.profiles.of(id);
       if (!isDefault(profile)) this.profiles.push(profile);
       if (view.isDisabled(id)) this.#disabled.add(id);
       for (const receipt of view.allReceiptsOf(id)) this.receipts.push({ ...receipt });
-      if (id < this.#oldest.id) this.#oldest = account;
     }
     for (const { account: id, uuid } of view.formerAccounts()) {
       this.#formerUuids.set(id, uuid);
@@ -40,14 +40,17 @@ export class ExportedAccounts {
   }
 
   get count(): number {
-    return this.#accounts.length;
+    return this.#uuids.length;
   }
 
-  /** Also builds the index by id, which would prolong the first turn: read all lines before calling the methods below. */
+  /** Also decodes and indexes the accounts, which would prolong the first turn: read all lines before using anything else. */
   *lines(): Generator<ExportLine, void, void> {
-    for (const [position, account] of this.#accounts.entries()) {
-      const { id, kind, uuid, name, displayName, email, passwordHash, createdMs } = account;
-      this.#positions.set(id, position);
+    const sentCounts = this.#sent.values();
+    for (const { id, kind, uuid, name, displayName, email, passwordHash, createdMs } of this.#accounts) {
+      const sent = sentCounts.next().value ?? 0;
+      if (kind === 'guest') continue;
+      this.#positions.set(id, this.#uuids.push(uuid) - 1);
+      if (id < this.#oldest.id) this.#oldest = { id, uuid };
       yield {
         kind: 'account',
         account: uuid,
@@ -57,10 +60,12 @@ export class ExportedAccounts {
         email,
         passwordHash,
         createdMs,
-        sent: this.#sent[position] ?? 0,
+        sent,
         ...(this.#disabled.has(id) ? { disabled: true } : {}),
       };
     }
+    this.profiles = this.profiles.filter(({ account }) => this.has(account));
+    this.receipts = this.receipts.filter(({ from }) => this.has(from));
   }
 
   has(account: AccountId): boolean {
@@ -74,7 +79,7 @@ export class ExportedAccounts {
 
   /** Null for an account that is not exported. */
   uuidOf(account: AccountId): string | null {
-    return this.#accounts[this.positionOf(account)]?.uuid ?? null;
+    return this.#uuids[this.positionOf(account)] ?? null;
   }
 
   /** Undefined unless the account is deleted and was introduced. */

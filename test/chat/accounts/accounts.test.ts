@@ -101,7 +101,7 @@ t.test(
     t.equal(set(bob, { displayName: 'a\u001b' }), 'BAD_DISPLAY_NAME');
     t.equal(said(world.raw({ kind: 'set-profile', email: null })), 'AUTH_REQUIRED');
     t.match(
-      world.machine.accounts().map(({ name, email }) => [name, email]),
+      [...world.machine.accounts()].map(({ name, email }) => [name, email]),
       [
         ['ann', null],
         ['bob', 'a@example.org'],
@@ -233,7 +233,7 @@ t.test('guest: expired guests are removed in the same order on a restored node',
     t.same(b, a);
     t.ok(a.events.length <= 16, 'each entry removes a limited number');
   }
-  t.equal(uninterrupted.machine.accounts().length, 0);
+  t.equal(uninterrupted.machine.accountNames().length, 0);
 });
 
 t.test('guest: sessions that one entry ended are removed in the same order on a restored node', async (t) => {
@@ -251,7 +251,7 @@ t.test('guest: sessions that one entry ended are removed in the same order on a 
     enter(world);
     world.clusterMs += limits.guestLeaseMs;
     world.raw({ kind: 'logout' });
-    t.equal(world.machine.accounts().length, 0);
+    t.equal(world.machine.accountNames().length, 0);
   }
   await restored.reload();
   for (const world of [uninterrupted, restored]) {

@@ -174,7 +174,7 @@ t.test(
     );
     t.equal(world.machine.accountByName('ann'), undefined);
     t.same(
-      world.machine.accounts().map((a) => a.name),
+      [...world.machine.accounts()].map((a) => a.name),
       ['bob'],
     );
     t.equal(world.machine.session(sessionId(1)) ?? world.machine.session(sessionId(2)), undefined);
@@ -242,7 +242,7 @@ t.test('accounts: are sorted by name and found by prefix or glob', async (t) => 
   const world = new World();
   for (const name of ['bob', 'Anna', 'zed', 'ann', 'Bobby', 'an']) world.register(name);
   const names = (found: readonly { name: string }[]) => found.map((account) => account.name).join(' ');
-  t.equal(names(world.machine.accounts()), 'an ann Anna bob Bobby zed');
+  t.equal(names([...world.machine.accounts()]), 'an ann Anna bob Bobby zed');
   const search = (pattern: string) => names(world.machine.searchAccounts(pattern));
   t.equal(search('AN'), 'an ann Anna');
   t.equal(search('bob'), 'bob Bobby');

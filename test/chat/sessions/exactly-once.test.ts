@@ -24,7 +24,7 @@ t.test('session: opens only with a registration or a login as request 1', async 
     'a session cannot start with request 2',
   );
   t.equal(said(world.numbered(1, 1, { kind: 'logout' })), 'SESSION_EXPIRED');
-  t.equal(world.machine.accounts().length, 0);
+  t.equal(world.machine.accountNames().length, 0);
   t.equal(said(world.numbered(1, 1, register('?'))), 'BAD_NAME', 'a rejected registration opens it too');
   t.match(world.machine.session(sessionId(1)), { account: null, highest: 1 });
 });
@@ -124,7 +124,7 @@ t.test('retry: a late registration does not recreate an account that another ses
   await world.reload();
   t.equal(said(world.numbered(1, 1, register('ann'))), 'registered', 'the first result');
   t.equal(said(world.numbered(1, 3, register('ann'))), 'SESSION_EXPIRED');
-  t.equal(world.machine.accounts().length, 0);
+  t.equal(world.machine.accountNames().length, 0);
 });
 
 t.test('window: accepts sequences in any order and with gaps, up to the limit', async (t) => {

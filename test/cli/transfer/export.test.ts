@@ -378,5 +378,5 @@ t.test('export: the import command is denied to clients', async (t) => {
   } as const;
   t.match(world.raw(command, ann).result, { ok: false, code: 'DENIED' });
   t.match(world.numbered(1, 1, command).result, { ok: false });
-  t.equal(world.machine.accounts().length, 1);
+  t.equal(world.machine.accountNames().length, 1);
 });

@@ -280,10 +280,13 @@ t.test(
     ].join('\n');
     const world = new World();
     await importFiles(world, { text });
-    t.match(world.machine.accounts(), [
-      { name: 'alfa', email: 'a@x.org', passwordHash: 'plain s, (1' },
-      { name: 'bravo', email: 'b@x.org', passwordHash: 'plain s12' },
-    ]);
+    t.match(
+      [...world.machine.accounts()],
+      [
+        { name: 'alfa', email: 'a@x.org', passwordHash: 'plain s, (1' },
+        { name: 'bravo', email: 'b@x.org', passwordHash: 'plain s12' },
+      ],
+    );
     t.equal(world.machine.groupByName('dev')?.name, 'Developers');
     t.same(await transcript(world), ['#Developers group: alfa', '1 2022-01-02 03:04:05 alfa: hello']);
   },

@@ -161,7 +161,7 @@ t.test('sql: a hash of another system does not become the password', async (t) =
   const world = new World();
   await importFiles(world, samples.sql);
   t.same(
-    world.machine.accounts().map(({ passwordHash }) => passwordHash),
+    [...world.machine.accounts()].map(({ passwordHash }) => passwordHash),
     ['plain pw', ''],
   );
 });

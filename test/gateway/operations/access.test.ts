@@ -115,7 +115,7 @@ t.test('access: an account of the registry dialect is locked out and let in agai
   const [client] = clients as [LineClient];
   t.same(await client.exchange('REGISTER_GROUP chess 127.0.0.1 5555'), ['SUCCESS']);
   const [secret = ''] = await client.exchange('NEW_USER');
-  const name = one.engine.machine.accounts().find(({ kind }) => kind === 'bearer')?.name;
+  const name = [...one.engine.machine.accounts()].find(({ kind }) => kind === 'bearer')?.name;
   const join = () => Promise.all(clients.map((each) => each.exchange(`JOIN_GROUP ${secret} chess`)));
   t.same(await join(), [['SUCCESS'], ['SUCCESS']]);
   await administer('/admin/access', { user: name, disabled: true });

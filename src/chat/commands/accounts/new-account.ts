@@ -15,7 +15,7 @@ export function nameError(
   if (!isName(name) && !(names === 'unicode' && isPreparedName(name))) return 'BAD_NAME';
   if (formatOfName(name) > format) return 'BAD_NAME';
   if (accounts.byName(name) !== undefined) return 'NAME_TAKEN';
-  return accounts.isConfusable(name) ? 'NAME_CONFUSABLE' : null;
+  return accounts.names.isConfusable(name) ? 'NAME_CONFUSABLE' : null;
 }
 
 type NewAccount = Pick<Account, 'kind' | 'name' | 'passwordHash' | 'uuid'> &

@@ -18,7 +18,8 @@ export const openConversation = command({
     const { actor, entry, tables } = context;
     const others = users.flatMap((name) => tables.accounts.byName(name) ?? []);
     if (others.length < users.length) return reject('UNKNOWN_USER');
-    const members = [...new Set([actor, ...others])].sort((a, b) => a.id - b.id);
+    const byId = new Map([actor, ...others].map((account) => [account.id, account]));
+    const members = [...byId.values()].sort((a, b) => a.id - b.id);
     if (members.length < 3) return reject('BAD_REQUEST');
     if (members.length > limits.unnamedMembers) return reject('GROUP_FULL');
     if (members.some(({ kind }) => kind === 'guest')) return reject('DENIED');

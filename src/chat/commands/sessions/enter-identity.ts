@@ -95,7 +95,7 @@ function freeName({ entry, tables: { accounts } }: Context, name: string): strin
   for (const suffix of ['', ...numbers, String(entry.index)]) {
     const each = name.slice(0, nameMaxChars(entry.format) - suffix.length) + suffix;
     const isValid = (isName(each) || isPreparedName(each)) && formatOfName(each) <= entry.format;
-    if (isValid && accounts.byName(each) === undefined && !accounts.isConfusable(each)) return each;
+    if (isValid && accounts.byName(each) === undefined && !accounts.names.isConfusable(each)) return each;
   }
   return null;
 }

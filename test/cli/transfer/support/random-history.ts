@@ -17,7 +17,7 @@ export class RandomHistory {
   step(mayDelete: boolean): void {
     const { world } = this;
     world.clusterMs += 10;
-    const accounts = world.machine.accounts();
+    const accounts = [...world.machine.accounts()];
     const name = `user${this.#random.below(1_000)}`;
     if (accounts.length < 6 || this.#random.below(80) === 0) {
       const uuid = `00000000-0000-4000-8000-${String(world.index).padStart(12, '0')}`;

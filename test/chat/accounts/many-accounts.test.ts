@@ -1,0 +1,67 @@
+import t from 'tap';
+import { Accounts, decodedAccounts } from '../../../src/chat/accounts/accounts.ts';
+import { ChangeSet } from '../../../src/chat/rows/changes.ts';
+import type { Account } from '../../../src/chat/vocabulary/types.ts';
+import { said, World } from '../support/world.ts';
+
+function accountOf(id: number, name: string, uuid = `uuid of ${name}`): Account {
+  const details = { passwordHash: 'h', credential: 1, createdMs: 5, displayName: null };
+  return { id, kind: 'member', name, uuid, email: `${name}@Example.org`, ...details };
+}
+
+t.test('more accounts than stay decoded are found by id, name and address, also after changes', async (t) => {
+  const accounts = new Accounts(new ChangeSet());
+  const all = Array.from({ length: decodedAccounts + 100 }, (_, at) => accountOf(at + 1, `Person${at}`));
+  for (const account of all) accounts.add(account);
+  const first = accounts.byId(1);
+  t.equal(accounts.byName('person0'), first, 'an account in use is decoded once');
+  for (const { id } of all) accounts.byId(id);
+  for (const account of all) {
+    if (account.id % 3 === 0) accounts.remove(account.id);
+    if (account.id % 3 === 2) accounts.replace({ ...account, credential: 2, email: null });
+  }
+  const wrong = all.filter(({ id, name }) => {
+    const credential = id % 3 || undefined;
+    return (
+      accounts.byName(name.toUpperCase())?.credential !== credential ||
+      accounts.byId(id)?.credential !== credential ||
+      accounts.byEmail(`${name}@example.org`)?.id !== (id % 3 === 1 ? id : undefined)
+    );
+  });
+  t.same(wrong, []);
+  t.same(accounts.byId(1), first);
+  t.not(accounts.byId(1), first, 'the decoded accounts are bounded');
+});
+
+t.test('a frozen list is sorted by name, and later changes do not affect it', async (t) => {
+  const accounts = new Accounts(new ChangeSet());
+  const [cy, ann, bob] = [accountOf(1, 'cy'), accountOf(2, 'ann'), accountOf(3, 'Bob')];
+  for (const account of [cy, ann, bob]) accounts.add(account);
+  const frozen = accounts.frozen();
+  accounts.remove(ann.id);
+  accounts.replace({ ...bob, passwordHash: 'new' });
+  accounts.add(accountOf(4, 'al'));
+  t.same([...frozen], [ann, bob, cy]);
+});
+
+t.test('of several accounts with one UUID, the first by name is found', async (t) => {
+  const accounts = new Accounts(new ChangeSet());
+  accounts.add(accountOf(1, 'cy', 'same'));
+  accounts.add(accountOf(2, 'bob', 'same'));
+  t.equal(accounts.idOfUuid('same'), 2);
+  accounts.add(accountOf(3, 'Dan', 'same'));
+  t.equal(accounts.idOfUuid('same'), 2);
+  accounts.add(accountOf(4, 'ann', 'same'));
+  t.equal(accounts.idOfUuid('same'), 4);
+  accounts.remove(4);
+  t.equal(accounts.idOfUuid('same'), 2);
+});
+
+t.test('a command gives the same result when its accounts are decoded anew while it runs', async (t) => {
+  const world = new World();
+  const ids = Array.from({ length: decodedAccounts + 1 }, (_, at) => world.register(`person${at}`));
+  await world.reload();
+  for (const id of ids.slice(0, -1)) world.machine.accountById(id);
+  const users = [`person${decodedAccounts}`, 'person0'];
+  t.equal(said(world.raw({ kind: 'open-conversation', users }, ids[0])), 'BAD_REQUEST', 'two people only');
+});
