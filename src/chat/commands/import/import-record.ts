@@ -189,8 +189,9 @@ function importDirect({ tables, entry }: Context, { ends, places }: RecordOf<'di
   if (known !== undefined) {
     const isBack = ({ account }: ImportedMembership): boolean =>
       ends.includes(account) && !known.includes(account) && accounts.byId(account) !== undefined;
-    const back = entry.format < 3 ? [] : places.filter(isBack);
-    for (const place of back) conversations.returnTo(known, membershipOf(place));
+    for (const place of entry.format < 3 ? [] : places) {
+      if (isBack(place)) conversations.returnTo(known, membershipOf(place));
+    }
     return imported(null, known.id);
   }
   const members = places.map(({ account }) => account);
