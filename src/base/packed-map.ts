@@ -138,11 +138,20 @@ export class PackedMap {
     this.#sought = key;
     const page = pages[this.#page];
     if (page === undefined) return undefined;
-    for (; this.#at < page.used; this.#at = entryEnd(page.bytes, this.#at)) {
-      const order = compareAt(page.bytes, this.#at, key);
-      if (order >= 0) return order === 0 ? page : undefined;
+    const { bytes, used } = page;
+    // All keys between these two begin with what they have in common.
+    const known = commonLength(page.from, pages[this.#page + 1]?.from ?? '');
+    let at = this.#at;
+    let order = -1;
+    while (at < used) {
+      const start = fieldStart(bytes, at);
+      const end = fieldEnd(bytes, at);
+      order = compare(bytes, start, end, key, known);
+      if (order >= 0) break;
+      at = fieldEnd(bytes, end);
     }
-    return undefined;
+    this.#at = at;
+    return order === 0 ? page : undefined;
   }
 
   /** The page of the position; a new one for a key behind a full page, so that ascending keys fill their pages. */
@@ -240,14 +249,19 @@ function valueAt(bytes: Uint8Array, at: number): Uint8Array {
   return bytes.subarray(fieldStart(bytes, field), fieldEnd(bytes, field));
 }
 
-/** Negative if the entry's key is the lower one. */
-function compareAt(bytes: Uint8Array, at: number, key: Binary): number {
-  const start = fieldStart(bytes, at);
-  const length = fieldEnd(bytes, at) - start;
-  const shared = Math.min(length, key.length);
-  for (let i = 0; i < shared; i++) {
+function commonLength(one: Binary, other: Binary): number {
+  const most = Math.min(one.length, other.length);
+  let length = 0;
+  while (length < most && one.charCodeAt(length) === other.charCodeAt(length)) length++;
+  return length;
+}
+
+/** Negative if `bytes[start, end)` is the lower key. The first `known` bytes are equal. */
+function compare(bytes: Uint8Array, start: number, end: number, key: Binary, known: number): number {
+  const shared = Math.min(end - start, key.length);
+  for (let i = known; i < shared; i++) {
     const difference = (bytes[start + i] ?? 0) - key.charCodeAt(i);
     if (difference !== 0) return difference;
   }
-  return length - key.length;
+  return end - start - key.length;
 }

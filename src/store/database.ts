@@ -1,7 +1,7 @@
 import type { AbstractLevel, AbstractSnapshot } from 'abstract-level';
 import { Level } from 'level';
 import { CodedError } from '../base/errors.ts';
-import { MIB } from '../base/limits.ts';
+import { KIB, MIB } from '../base/limits.ts';
 import { StateDamage } from './damage.ts';
 
 export type Operation =
@@ -20,13 +20,13 @@ export interface Scan {
   readonly reverse?: boolean;
   readonly limit?: number;
   readonly snapshot?: Snapshot;
-  /** Ends a page. Default of `level`: 16 KiB. */
-  readonly highWaterMarkBytes?: number;
 }
 
 /** Creates a database without opening it. */
 export type OpenLevel = (path: string) => Database;
 
+const PAGE_ENTRIES = 1_000;
+const PAGE_BYTES = 256 * KIB;
 const WRITE_BUFFER_BYTES = 8 * MIB;
 /** The least that `level` allows. An open table is mapped into memory, and holds its index there; the default of 1,000 maps 2 GiB. */
 const OPEN_FILES = 74;
@@ -96,21 +96,32 @@ export async function* scan(
   options: Scan,
   pageEntries = 256,
 ): AsyncGenerator<readonly [key: string, value: Buffer], void, undefined> {
-  for await (const page of scanPages(database, options, pageEntries)) yield* page;
-}
-
-/** The same in pages, which saves a promise for each entry. */
-export async function* scanPages(
-  database: Database,
-  options: Scan,
-  pageEntries = 1_000,
-): AsyncGenerator<readonly (readonly [key: string, value: Buffer])[], void, undefined> {
   const iterator = database.iterator<string, Buffer>(options);
   try {
     for (;;) {
       const page = await iterator.nextv(pageEntries);
       if (page.length === 0) return;
+      yield* page;
+    }
+  } finally {
+    await iterator.close();
+  }
+}
+
+/** For a large range that is read to its end: pages save a promise for each entry, and `level` reads the next while one is used. */
+export async function* scanPages(
+  database: Database,
+  options: Scan,
+): AsyncGenerator<readonly (readonly [key: string, value: Buffer])[], void, undefined> {
+  const paged = { ...options, highWaterMarkBytes: PAGE_BYTES };
+  const iterator = database.iterator<string, Buffer>(paged);
+  try {
+    for (let page = await iterator.nextv(PAGE_ENTRIES); page.length > 0; ) {
+      const next = iterator.nextv(PAGE_ENTRIES);
+      // It is not awaited if the caller stops.
+      next.catch(() => undefined);
       yield page;
+      page = await next;
     }
   } finally {
     await iterator.close();

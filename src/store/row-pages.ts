@@ -18,11 +18,7 @@ export async function* readRowPages(
   options: Pick<Scan, 'snapshot'>,
   found: (key: string, checksum: number) => void,
 ): AsyncGenerator<RowPage, void, undefined> {
-  for await (const entries of scanPages(database, {
-    ...ROW_RANGE,
-    ...options,
-    highWaterMarkBytes: 256 * 1_024,
-  })) {
+  for await (const entries of scanPages(database, { ...ROW_RANGE, ...options })) {
     const bytes = new Uint8Array(entries.reduce((sum, entry) => sum + entry[1].length, 0));
     const offsets = new Uint32Array(entries.length + 1);
     let end = 0;

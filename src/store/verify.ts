@@ -35,10 +35,7 @@ export async function verifyState(database: Database): Promise<VerifiedState> {
 
 async function verifyStreamHeads(database: Database, head: Head | null): Promise<StreamIndex> {
   const streams = new StreamIndex();
-  for await (const entries of scanPages(database, {
-    ...STREAM_HEAD_RANGE,
-    highWaterMarkBytes: 256 * 1_024,
-  })) {
+  for await (const entries of scanPages(database, STREAM_HEAD_RANGE)) {
     for (const [key, value] of entries) {
       // Throws for a head that cannot be read.
       decodeStreamHead(unwrapValue(key, value));
