@@ -7,6 +7,7 @@ import { pushCursorRow, pushSubscriptionRow } from './accounts/push-subscription
 import { lobbyId, storedConversation } from './conversations/conversation.ts';
 import { importTicketRow, originRow } from './conversations/imports.ts';
 import { preferencesRow } from './conversations/preferences.ts';
+import { ThreadKeys } from './conversations/threads.ts';
 import {
   accountRow,
   administratorInvitationRow,
@@ -41,6 +42,7 @@ import {
   rowPrefix,
 } from './rows/row-codec.ts';
 import { keyedAnswerRow } from './sessions/keyed-answers.ts';
+import type { Thread } from './vocabulary/thread-types.ts';
 import type { Account } from './vocabulary/types.ts';
 
 const kinds = {
@@ -92,7 +94,10 @@ const packedKinds = {
 type Kind = keyof typeof kinds;
 export type DecodedRows = {
   readonly [Name in Kind]: NonNullable<ReturnType<(typeof kinds)[Name]['decode']>>[];
-} & Readonly<Record<keyof typeof packedKinds, PackedMap>> & { readonly accountKeys: AccountKeys };
+} & Readonly<Record<keyof typeof packedKinds, PackedMap>> & {
+    readonly accountKeys: AccountKeys;
+    readonly threadKeys: ThreadKeys;
+  };
 
 /** The rows of one kind that were read so far. */
 interface Collected {
@@ -111,6 +116,7 @@ export class RowLoader {
   /** Conversations that have amended messages, each with the key of one of them. */
   readonly #amended = new Map<string, string>();
   readonly #accountKeys = new AccountKeys();
+  readonly #threadKeys = new ThreadKeys();
 
   /** Throws `CodedError` DATA_DAMAGED naming a row that cannot be decoded. */
   add(key: string, value: Uint8Array): void {
@@ -123,6 +129,7 @@ export class RowLoader {
     if (Array.isArray(kind.rows)) kind.rows.push(row);
     else kind.rows.set(id, value);
     if (prefix === rowPrefix.account) this.#accountKeys.add(row as Account);
+    if (prefix === rowPrefix.thread) this.#threadKeys.add(row as Thread);
     if (prefix === rowPrefix.amended) this.#amended.set(id.slice(0, id.lastIndexOf('/')), key);
   }
 
@@ -131,6 +138,7 @@ export class RowLoader {
     const rows = {
       ...Object.fromEntries(Array.from(this.#byPrefix.values(), ({ name, rows }) => [name, rows])),
       accountKeys: this.#accountKeys,
+      threadKeys: this.#threadKeys,
     } as DecodedRows;
     checkGroups(rows);
     for (const [conversation, key] of this.#amended) {

@@ -95,7 +95,7 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
     tables.conversations.byId(conversation)?.cutFront(firstSequence);
   }
   tables.details.restore(rows.details);
-  tables.threads.restore(rows.threads);
+  tables.threads.restore(rows.threads, rows.threadKeys);
   tables.imports.restore(rows.origins, rows.importTickets);
   tables.profiles.restore(rows.profiles, rows.devices);
   tables.preferences.restore(rows.preferences);

@@ -91,11 +91,13 @@ abstract class BaseConversation {
 /** One or two members, stored in the conversation's own row. */
 export class DirectConversation extends BaseConversation implements DirectView, ConversationData, Row {
   readonly kind = 'direct';
-  readonly #memberships: Membership[];
+  /** In the order of their ids. An array would add a fifth to the memory of a conversation. */
+  #first: Membership | undefined;
+  #second: Membership | undefined;
 
   constructor(data: ConversationData) {
     super(data);
-    this.#memberships = data.memberships.map((membership) => new Membership(membership));
+    for (const membership of data.memberships) this.enter(membership);
   }
 
   get key(): string {
@@ -103,11 +105,12 @@ export class DirectConversation extends BaseConversation implements DirectView, 
   }
 
   get memberships(): readonly Membership[] {
-    return this.#memberships;
+    if (this.#first === undefined) return [];
+    return this.#second === undefined ? [this.#first] : [this.#first, this.#second];
   }
 
   get members(): readonly AccountId[] {
-    return this.#memberships.map(({ account }) => account);
+    return this.memberships.map(({ account }) => account);
   }
 
   includes(account: AccountId): boolean {
@@ -115,7 +118,8 @@ export class DirectConversation extends BaseConversation implements DirectView, 
   }
 
   membership(account: AccountId): Membership | undefined {
-    return this.#memberships.find((membership) => membership.account === account);
+    if (this.#first?.account === account) return this.#first;
+    return this.#second?.account === account ? this.#second : undefined;
   }
 
   recordMembership(changes: ChangeSet): void {
@@ -124,14 +128,20 @@ export class DirectConversation extends BaseConversation implements DirectView, 
 
   enter(data: MembershipData): void {
     assert(!this.includes(data.account), 'an account is a member once');
-    this.#memberships.push(new Membership(data));
-    this.#memberships.sort((one, other) => one.account - other.account);
+    assert(this.#second === undefined, 'a direct conversation has two ends');
+    const added = new Membership(data);
+    if (this.#first !== undefined && this.#first.account < added.account) {
+      this.#second = added;
+    } else {
+      this.#second = this.#first;
+      this.#first = added;
+    }
   }
 
   leave(account: AccountId): void {
-    const position = this.#memberships.findIndex((membership) => membership.account === account);
-    assert(position >= 0, 'only members leave a conversation');
-    this.#memberships.splice(position, 1);
+    assert(this.includes(account), 'only members leave a conversation');
+    if (this.#first?.account === account) this.#first = this.#second;
+    this.#second = undefined;
   }
 
   encode(): Uint8Array {
@@ -325,5 +335,9 @@ export type Conversation = DirectConversation | Group | Lobby;
 /** Decodes a row straight into its conversation, so that a start does not hold all of them twice. Null if the row cannot be read. */
 export function storedConversation(id: ConversationId, value: Uint8Array): DirectConversation | Lobby | null {
   const data = decodeConversation(id, value);
-  return data && (id === lobbyId ? new Lobby(data) : new DirectConversation(data));
+  if (data === null) return null;
+  if (id === lobbyId) return new Lobby(data);
+  const [first, second, third] = data.memberships;
+  const isValid = third === undefined && (second === undefined || second.account !== first?.account);
+  return isValid ? new DirectConversation(data) : null;
 }

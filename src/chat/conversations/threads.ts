@@ -10,6 +10,32 @@ import { ThreadReplies } from './thread-replies.ts';
 const shownAuthors = 5;
 const noValue = new Uint8Array(0);
 
+/** What finds the stored threads. Collected while their rows are checked. */
+export class ThreadKeys {
+  readonly replies = new ThreadReplies();
+  readonly #idsByFollower = new Map<AccountId, string[]>();
+
+  add(thread: Thread): void {
+    const id = threadId(thread);
+    this.replies.add(thread.conversation, thread.root, thread.replies);
+    for (const { account } of thread.followers) {
+      const ids = this.#idsByFollower.get(account);
+      if (ids === undefined) this.#idsByFollower.set(account, [id]);
+      else ids.push(id);
+    }
+  }
+
+  /** Inserts the keys in their order, which is several times faster than in the order of the threads. */
+  followed(): PackedMap {
+    const followed = new PackedMap();
+    for (const account of [...this.#idsByFollower.keys()].sort()) {
+      for (const id of this.#idsByFollower.get(account) ?? [])
+        followed.set(followedKey(account, id), noValue);
+    }
+    return followed;
+  }
+}
+
 export class Threads implements ThreadsView {
   readonly #threads: PackedTable<Thread>;
   #replies = new ThreadReplies();
@@ -71,8 +97,9 @@ export class Threads implements ThreadsView {
     if (thread === undefined) return;
     const others = thread.followers.filter((follower) => follower.account !== account);
     this.#threads.put({ ...thread, followers: read === null ? others : [...others, { account, read }] });
-    if (read === null) this.#followed.delete(followedKey(account, thread));
-    else this.#followed.set(followedKey(account, thread), noValue);
+    const key = followedKey(account, threadId(thread));
+    if (read === null) this.#followed.delete(key);
+    else this.#followed.set(key, noValue);
   }
 
   removeFollower(account: AccountId): void {
@@ -86,18 +113,16 @@ export class Threads implements ThreadsView {
     for (const id of this.#threads.ids(prefix)) {
       const thread = Number(id.slice(prefix.length)) < first ? this.#threads.get(id) : undefined;
       if (thread === undefined) continue;
-      for (const { account } of thread.followers) this.#followed.delete(followedKey(account, thread));
+      for (const { account } of thread.followers) this.#followed.delete(followedKey(account, id));
       this.#replies.remove(conversation, thread.replies);
       this.#threads.delete(id);
     }
   }
 
-  restore(rows: PackedMap): void {
+  restore(rows: PackedMap, keys: ThreadKeys): void {
     this.#threads.restore(rows);
-    for (const thread of this.#threads.values()) {
-      this.#replies.add(thread.conversation, thread.root, thread.replies);
-      for (const { account } of thread.followers) this.#followed.set(followedKey(account, thread), noValue);
-    }
+    this.#replies = keys.replies;
+    this.#followed = keys.followed();
   }
 
   rows(): Iterable<Row> {
@@ -111,6 +136,6 @@ export class Threads implements ThreadsView {
   }
 }
 
-function followedKey(account: AccountId, thread: Thread): string {
-  return `${account}/${threadId(thread)}`;
+function followedKey(account: AccountId, id: string): string {
+  return `${account}/${id}`;
 }

@@ -151,8 +151,9 @@ export function encodeConversation(conversation: ConversationData): Uint8Array {
   writer.begin(conversationVersion);
   writer.integer(conversation.lastSequence);
   writer.integer(conversation.lastIndex);
-  writer.integer(conversation.memberships.length);
-  for (const membership of conversation.memberships) {
+  const { memberships } = conversation;
+  writer.integer(memberships.length);
+  for (const membership of memberships) {
     writer.integer(membership.account);
     writeCursors(membership, writer);
   }

@@ -1,8 +1,10 @@
 import t from 'tap';
 import { PackedMap } from '../../../src/base/packed-map.ts';
 import { seededRandom } from '../../../src/base/prng.ts';
-import { Threads } from '../../../src/chat/conversations/threads.ts';
+import { ThreadKeys, Threads } from '../../../src/chat/conversations/threads.ts';
 import { ChangeSet } from '../../../src/chat/rows/changes.ts';
+import { threadRow } from '../../../src/chat/rows/conversation-rows.ts';
+import type { Thread } from '../../../src/chat/vocabulary/thread-types.ts';
 
 /** The id of each is the beginning of the next. */
 const conversations = ['g:1', 'g:12', 'g:123'];
@@ -17,9 +19,13 @@ interface Reply {
 
 function restored(threads: Threads): Threads {
   const rows = new PackedMap();
-  for (const { key, encode } of threads.rows()) rows.set(key.slice(2), encode());
+  const keys = new ThreadKeys();
+  for (const { key, encode } of threads.rows()) {
+    rows.set(key.slice(2), encode());
+    keys.add(threadRow.decode(key.slice(2), encode()) as Thread);
+  }
   const copy = new Threads(new ChangeSet());
-  copy.restore(rows);
+  copy.restore(rows, keys);
   return copy;
 }
 
