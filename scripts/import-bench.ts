@@ -21,19 +21,25 @@ const program: Program = {
   summary:
     'Imports a tenth of the messages, then all of them, each twice, and shows time, peak memory and the next start.',
   flags: [
-    { name: 'messages', value: 'M', help: 'in conversations of 50 (default 1,000,000)' },
+    { name: 'messages', value: 'M', help: 'in all (default 1,000,000)' },
+    { name: 'each', value: 'M', help: 'messages in each conversation (default 50)' },
+    { name: 'people', value: 'N', help: 'accounts (default 1,000)' },
     { name: 'format', value: 'slack|sql', help: 'of the export (default slack)' },
     { name: 'nodes', value: 'N', help: 'of the cluster (default 1)' },
     { name: 'once', help: 'only one import of all messages' },
   ],
 };
 
-const { messages, generate, nodes, isOnce } = readCommandLine(program, (args) => {
+const { messages, shape, generate, nodes, isOnce } = readCommandLine(program, (args) => {
   const generate = generatedExports.get(args.text('format') ?? 'slack');
   if (generate === undefined) throw new CodedError('USAGE', '--format must be slack or sql');
   return {
     generate,
     messages: args.integer('messages', 1_000, 10_000_000) ?? 1_000_000,
+    shape: {
+      messagesEach: args.integer('each', 50, 100_000) ?? 50,
+      people: args.integer('people', 1_000, 100_000) ?? 1_000,
+    },
     nodes: args.integer('nodes', 1, 5) ?? 1,
     isOnce: args.has('once'),
   };
@@ -71,7 +77,7 @@ await runToEnd(async () => {
 });
 
 async function measure(cluster: RealCluster, count: number): Promise<string[][]> {
-  for (const [name, content] of generate(count)) {
+  for (const [name, content] of generate({ ...shape, messages: count })) {
     const path = join(cluster.root, 'export', name);
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, content);

@@ -1,11 +1,21 @@
-/** Large exports for measurements: 1,000 people, and conversations of 50 messages that interleave in time. Every tenth is a channel. */
+/** Large exports for measurements: conversations of equal length that interleave in time. Every tenth is a channel. */
 
 type Files = Iterable<readonly [path: string, content: string | Iterable<string>]>;
 
-const people = Array.from({ length: 1_000 }, (_, number) => `person${number}`);
-const messagesEach = 50;
+export interface ExportSize {
+  readonly messages: number;
+  readonly people: number;
+  /** In each conversation. */
+  readonly messagesEach: number;
+}
 
-function* conversations(messages: number) {
+function namesOf({ people }: ExportSize): readonly string[] {
+  return Array.from({ length: people }, (_, number) => `person${number}`);
+}
+
+function* conversations(size: ExportSize) {
+  const { messages, messagesEach } = size;
+  const people = namesOf(size);
   const count = Math.ceil(messages / messagesEach);
   for (let number = 0; number < count; number++) {
     const isChannel = number % 10 === 0;
@@ -27,25 +37,25 @@ function* conversations(messages: number) {
 }
 
 /** Of 50 messages, five are replies in a thread and two have a reaction. */
-function* slack(messages: number): Files {
+function* slack(size: ExportSize): Files {
   const [channels, directs]: [object[], object[]] = [[], []];
-  for (const { id, isChannel, members, posts } of conversations(messages)) {
+  for (const { id, isChannel, members, posts } of conversations(size)) {
     (isChannel ? channels : directs).push({ id, name: id, members });
     const day = posts.map((post, at) => ({
       ...post,
-      thread_ts: at % 10 === 9 ? posts[0]?.ts : undefined,
+      thread_ts: at % 10 === 9 ? posts[at - (at % 50)]?.ts : undefined,
       reactions: at % 25 === 0 ? [{ name: '+1', users: members.slice(0, 2) }] : undefined,
     }));
     yield [`${id}/2020-09-13.json`, JSON.stringify(day, null, 4)];
   }
-  yield ['users.json', JSON.stringify(people.map((name) => ({ id: name, name })))];
+  yield ['users.json', JSON.stringify(namesOf(size).map((name) => ({ id: name, name })))];
   yield ['channels.json', JSON.stringify(channels)];
   yield ['dms.json', JSON.stringify(directs)];
 }
 
-function* statements(messages: number): Iterable<string> {
-  yield `INSERT INTO users (name) VALUES ${people.map((name) => `('${name}')`)};\n`;
-  for (const { id, isChannel, members, posts } of conversations(messages)) {
+function* statements(size: ExportSize): Iterable<string> {
+  yield `INSERT INTO users (name) VALUES ${namesOf(size).map((name) => `('${name}')`)};\n`;
+  for (const { id, isChannel, members, posts } of conversations(size)) {
     if (isChannel) yield `INSERT INTO groupchat (name) VALUES ('${id}');\n`;
     const to = (user: string | undefined): string =>
       isChannel ? `'${id}',NULL` : `NULL,'${members.find((other) => other !== user)}'`;
@@ -54,7 +64,7 @@ function* statements(messages: number): Iterable<string> {
   }
 }
 
-export const generatedExports = new Map<string, (messages: number) => Files>([
+export const generatedExports = new Map<string, (size: ExportSize) => Files>([
   ['slack', slack],
-  ['sql', (messages) => [['dump.sql', statements(messages)]]],
+  ['sql', (size) => [['dump.sql', statements(size)]]],
 ]);
