@@ -89,17 +89,29 @@ async function measureChat(crowd: Crowd, pid: number, seconds: number) {
 }
 
 async function measureFailover(cluster: RealCluster, crowd: Crowd, { id, term }: NodeStatus) {
+  const others = cluster.runningIds
+    .filter((other) => other !== id)
+    .map((other) => cluster.process(other).pid);
+  const usedMs = () => Promise.all([cpuOf(others), cpuOf(crowd.pids)]);
+  const [nodesBeforeMs, loadBeforeMs] = await usedMs();
   const killedMs = performance.now();
   await cluster.end(id, 'SIGKILL');
   await crowd.until('everybody is on another node', ({ byNode }) => !(0 in byNode || id in byNode));
   const allBackMs = Math.round(performance.now() - killedMs);
+  const [nodesAfterMs, loadAfterMs] = await usedMs();
   await crowd.ask({ kind: 'rest' });
   await crowd.until(
     'every message has reached its group',
     ({ sent, receipts, deliveries }) => receipts === sent && deliveries === sent * groupMembers,
   );
   const allDeliveredMs = Math.round(performance.now() - killedMs);
-  return { allBackMs, allDeliveredMs, electionsAfterKill: (await cluster.leader()).term - term };
+  return {
+    allBackMs,
+    returnNodesCpuMs: Math.round(nodesAfterMs - nodesBeforeMs),
+    returnLoadCpuMs: Math.round(loadAfterMs - loadBeforeMs),
+    allDeliveredMs,
+    electionsAfterKill: (await cluster.leader()).term - term,
+  };
 }
 
 async function cpuPercentOver(durationMs: number, pid: number, crowd: Crowd) {
