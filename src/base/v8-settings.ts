@@ -3,18 +3,19 @@ import { runInNewContext } from 'node:vm';
 import type { Clock } from './clock.ts';
 import { MIB } from './limits.ts';
 
-const softLimitBytes = 96 * MIB;
+const softLimitBytes = 128 * MIB;
 const growthPercent = { min: 30, max: 300 } as const;
 const checkMs = 10_000;
 const largeHeapBytes = 80 * MIB;
 
 /**
- * Lets the heap grow to `softLimitBytes` between full garbage collections, within `growthPercent`. V8's own headroom is a multiple of the heap,
- * and buffers count towards it: a small heap is collected often under load, and a large one grows to four times its size. V8 reads the flag
- * anew after each collection.
+ * Lets heap and buffers together grow to `softLimitBytes` between full garbage collections, within `growthPercent`. V8's own headroom is a
+ * multiple of the heap, and new buffers count towards it: a small heap is collected often under load, and a large one grows to four times its
+ * size. V8 reads the flag anew after each collection.
  */
 export function steerHeapGrowth(clock: Clock): void {
-  const percent = Math.round(100 * (softLimitBytes / getHeapStatistics().used_heap_size - 1));
+  const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
+  const percent = Math.round(100 * ((softLimitBytes - bufferBytes) / heapBytes - 1));
   setFlagsFromString(
     `--heap-growing-percent=${Math.min(growthPercent.max, Math.max(growthPercent.min, percent))}`,
   );
