@@ -8,10 +8,10 @@ import { type PackedRows, PackedTable } from '../rows/packed-table.ts';
 import type { Account, AccountId, NamedAccount } from '../vocabulary/types.ts';
 import { AccountNames } from './account-names.ts';
 
-/** More than the people of a crowded node. When it is reached, the accounts in use are decoded anew. */
+/** Size of the cache of decoded accounts: more than the people of a crowded node. A full cache is emptied. */
 export const decodedAccounts = 16_384;
 
-/** What finds the stored accounts. Collected while their rows are checked, which saves a start from decoding them twice. */
+/** Names and e-mail addresses of the stored accounts. Collected while their rows are checked, so that a start decodes them once. */
 export class AccountKeys {
   readonly names: NamedAccount[] = [];
   readonly idsByEmail = new Map<string, AccountId>();

@@ -91,7 +91,7 @@ abstract class BaseConversation {
 /** One or two members, stored in the conversation's own row. */
 export class DirectConversation extends BaseConversation implements DirectView, ConversationData, Row {
   readonly kind = 'direct';
-  /** In the order of their ids. An array would add a fifth to the memory of a conversation. */
+  /** In the order of their ids. Two fields take less memory than an array. */
   #first: Membership | undefined;
   #second: Membership | undefined;
 

@@ -10,7 +10,7 @@ import { ThreadReplies } from './thread-replies.ts';
 const shownAuthors = 5;
 const noValue = new Uint8Array(0);
 
-/** What finds the stored threads. Collected while their rows are checked. */
+/** Indexes of the stored threads, by reply and by follower. Collected while their rows are checked. */
 export class ThreadKeys {
   readonly replies = new ThreadReplies();
   readonly #idsByFollower = new Map<AccountId, string[]>();
