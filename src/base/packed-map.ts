@@ -1,29 +1,30 @@
+import {
+  type Binary,
+  binaryOf,
+  entryEnd,
+  fieldBytes,
+  fieldEnd,
+  fieldStart,
+  keyAt,
+  keyBytes,
+  mostShared,
+  type Page,
+  pageBytes,
+  pageOf,
+  reshare,
+  resize,
+  sharedAt,
+  textOf,
+  valueAt,
+  valueField,
+  wholeKeyAt,
+  writeKey,
+  writeLength,
+} from './packed-page.ts';
 import { firstAbove } from './sorted.ts';
 
-/** A search reads half a page, and a page costs about 250 bytes besides its content. */
-const pageBytes = 2_048;
-/** A shorter length takes one byte; any other takes this mark and four bytes. */
-const longLength = 255;
-const nonAscii = /[\u0080-\uffff]/;
-const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-
-/** A key's UTF-8, one byte in each character, so that keys compare as their bytes do. */
-type Binary = string;
-
-/** Entries in the order of their keys, each as length and bytes of the key, then of the value. */
-interface Page {
-  /** No key of the page is lower, and all keys of earlier pages are. */
-  from: Binary;
-  bytes: Uint8Array;
-  used: number;
-  count: number;
-  /** A copy of the map may use the same bytes. */
-  isShared: boolean;
-}
-
 /**
- * A sorted map from texts to bytes, for millions of small entries. They lie in pages outside the heap, so that they take little more than
+ * A sorted map from texts to bytes, for millions of small entries. They lie in pages outside the heap, so that they take less than
  * their own size and cost the garbage collector nothing. Keys are in the order of their UTF-8; ascending ones are inserted fastest.
  *
  * Returned values are views, and like iterations they are valid until the next change.
@@ -35,6 +36,9 @@ export class PackedMap {
   #page = 0;
   #at = 0;
   #sought: Binary | null = null;
+  /** Bytes that `#sought` shares with the key before that position, and with the key there. */
+  #before = 0;
+  #after = 0;
 
   get isEmpty(): boolean {
     return this.#size === 0;
@@ -52,26 +56,21 @@ export class PackedMap {
   set(key: string, value: Uint8Array): void {
     const binary = binaryOf(key);
     const known = this.#find(binary);
-    const size = fieldBytes(binary.length) + fieldBytes(value.length);
-    const page = this.#pageWithRoom(binary, size, known !== undefined);
-    const at = this.#at;
-    resize(page, at, known === undefined ? 0 : entryEnd(page.bytes, at) - at, size);
-    if (known === undefined) {
-      page.count++;
-      this.#size++;
-    }
-    const { bytes } = page;
-    const start = writeLength(bytes, at, binary.length);
-    for (let i = 0; i < binary.length; i++) bytes[start + i] = binary.charCodeAt(i);
-    bytes.set(value, writeLength(bytes, start + binary.length, value.length));
+    const page = known ?? this.#insert(binary, fieldBytes(value.length));
+    const at = valueField(page.bytes, this.#at);
+    if (known !== undefined) resize(page, at, fieldEnd(page.bytes, at) - at, fieldBytes(value.length));
+    page.bytes.set(value, writeLength(page.bytes, at, value.length));
     if (page.used > pageBytes && page.count > 1) this.#split(page);
   }
 
   /** False if there was no such entry. Pages are freed when they are empty, not merged. */
   delete(key: string): boolean {
-    const page = this.#find(binaryOf(key));
+    const binary = binaryOf(key);
+    const page = this.#find(binary);
     if (page === undefined) return false;
-    resize(page, this.#at, entryEnd(page.bytes, this.#at) - this.#at, 0);
+    const end = entryEnd(page.bytes, this.#at);
+    if (end < page.used) reshare(page, end, Math.min(this.#before, sharedAt(page.bytes, end)), binary);
+    resize(page, this.#at, end - this.#at, 0);
     this.#size--;
     if (--page.count > 0) return true;
     this.#pages.splice(this.#page, 1);
@@ -84,11 +83,12 @@ export class PackedMap {
   *entries(prefix = ''): Generator<readonly [key: string, value: Uint8Array]> {
     const binary = binaryOf(prefix);
     this.#find(binary);
+    let key = binary;
     for (let [number, at] = [this.#page, this.#at]; ; [number, at] = [number + 1, 0]) {
       const page = this.#pages[number];
       if (page === undefined) return;
       for (; at < page.used; at = entryEnd(page.bytes, at)) {
-        const key = keyAt(page.bytes, at);
+        key = keyAt(page.bytes, at, key);
         if (!key.startsWith(binary)) return;
         yield [textOf(key), valueAt(page.bytes, at)];
       }
@@ -129,41 +129,64 @@ export class PackedMap {
 
   /** Moves the position to the key. Returns its page if the key is there. */
   #find(key: Binary): Page | undefined {
-    const pages = this.#pages;
-    const next = pages[this.#page + 1];
-    if (this.#sought === null || key < this.#sought || (next !== undefined && key >= next.from)) {
-      this.#page = Math.max(0, firstAbove(pages, ({ from }) => from > key) - 1);
-      this.#at = 0;
-    }
-    this.#sought = key;
-    const page = pages[this.#page];
+    this.#rewind(key);
+    const page = this.#pages[this.#page];
     if (page === undefined) return undefined;
     const { bytes, used } = page;
-    // All keys between these two begin with what they have in common.
-    const known = commonLength(page.from, pages[this.#page + 1]?.from ?? '');
     let at = this.#at;
-    let order = -1;
-    while (at < used) {
-      const start = fieldStart(bytes, at);
-      const end = fieldEnd(bytes, at);
-      order = compare(bytes, start, end, key, known);
-      if (order >= 0) break;
-      at = fieldEnd(bytes, end);
+    let before = this.#before;
+    let isFound = false;
+    for (; at < used; at = entryEnd(bytes, at)) {
+      let common = sharedAt(bytes, at);
+      // It has the byte by which the one before is lower.
+      if (common > before) continue;
+      this.#after = common;
+      if (common < before) break;
+      let own = fieldStart(bytes, at + 1);
+      const end = fieldEnd(bytes, at + 1);
+      for (; own < end && common < key.length && bytes[own] === key.charCodeAt(common); own++) common++;
+      this.#after = Math.min(common, mostShared);
+      isFound = common === key.length && own === end;
+      if (common === key.length || (own < end && (bytes[own] ?? 0) > key.charCodeAt(common))) break;
+      before = this.#after;
     }
     this.#at = at;
-    return order === 0 ? page : undefined;
+    this.#before = before;
+    return isFound ? page : undefined;
   }
 
-  /** The page of the position; a new one for a key behind a full page, so that ascending keys fill their pages. */
-  #pageWithRoom(key: Binary, size: number, isKnown: boolean): Page {
-    const page = this.#pages[this.#page];
-    const isLast = this.#page === this.#pages.length - 1;
-    if (page !== undefined && (isKnown || !isLast || this.#at < page.used || page.used + size <= pageBytes))
-      return page;
-    const made = pageOf(page === undefined ? '' : key, new Uint8Array(0), 0);
-    this.#page = this.#pages.push(made) - 1;
-    this.#at = 0;
-    return made;
+  /** Moves the position to the start of the key's page, unless it is in that page and before the key. */
+  #rewind(key: Binary): void {
+    const last = this.#sought;
+    const next = this.#pages[this.#page + 1];
+    this.#sought = key;
+    if (last !== null && key >= last && (next === undefined || key < next.from)) {
+      this.#before = commonLength(last, key, this.#before);
+    } else {
+      this.#page = Math.max(0, firstAbove(this.#pages, ({ from }) => from > key) - 1);
+      this.#at = 0;
+      this.#before = 0;
+    }
+  }
+
+  /** Inserts the key at the position, with room for a value. Behind a full last page it begins a new one, so that ascending keys fill theirs. */
+  #insert(key: Binary, valueBytes: number): Page {
+    let page = this.#pages[this.#page];
+    const isBehindAll = this.#page === this.#pages.length - 1 && this.#at === page?.used;
+    if (page === undefined || (isBehindAll && page.used + keyBytes(key.length) + valueBytes > pageBytes)) {
+      page = pageOf(page === undefined ? '' : key, new Uint8Array(0), 0);
+      this.#page = this.#pages.push(page) - 1;
+      this.#at = 0;
+      this.#before = 0;
+    }
+    const at = this.#at;
+    const shared = this.#before;
+    if (at < page.used) reshare(page, at, this.#after, key);
+    resize(page, at, 0, keyBytes(key.length - shared) + valueBytes);
+    writeKey(page.bytes, at, shared, key.length - shared, key, key.length);
+    page.count++;
+    this.#size++;
+    return page;
   }
 
   /** Replaces the page of the position by pages that are about half full. A large entry gets one of its own. */
@@ -173,7 +196,9 @@ export class PackedMap {
       let [end, count] = [entryEnd(bytes, start), 1];
       for (; end < used && end - start < used / 2 && entryEnd(bytes, end) - start <= pageBytes; count++)
         end = entryEnd(bytes, end);
-      parts.push(pageOf(start === 0 ? from : keyAt(bytes, start), bytes.subarray(start, end), count));
+      const part = pageOf(start === 0 ? from : wholeKeyAt(bytes, start), bytes.subarray(start, end), count);
+      reshare(part, 0, 0, part.from);
+      parts.push(part);
       start = end;
     }
     this.#pages.splice(this.#page, 1, ...parts);
@@ -181,87 +206,8 @@ export class PackedMap {
   }
 }
 
-function binaryOf(key: string): Binary {
-  return nonAscii.test(key) ? charactersOf(encoder.encode(key)) : key;
-}
-
-function textOf(key: Binary): string {
-  return nonAscii.test(key) ? decoder.decode(Uint8Array.from(key, (byte) => byte.charCodeAt(0))) : key;
-}
-
-function charactersOf(bytes: Uint8Array): Binary {
-  const piece = 4_096;
-  let text = '';
-  for (let at = 0; at < bytes.length; at += piece)
-    text += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + piece));
-  return text;
-}
-
-function pageOf(from: Binary, entries: Uint8Array, count: number): Page {
-  const bytes = new Uint8Array(Math.max(pageBytes, entries.length));
-  bytes.set(entries);
-  return { from, bytes, used: entries.length, count, isShared: false };
-}
-
-/** Makes the `before` bytes at that position `after` bytes long, and the page writable. */
-function resize(page: Page, at: number, before: number, after: number): void {
-  const used = page.used - before + after;
-  if (page.isShared || used > page.bytes.length) {
-    const own = new Uint8Array(Math.max(page.bytes.length, used + (used >> 3)));
-    own.set(page.bytes);
-    page.bytes = own;
-    page.isShared = false;
-  }
-  if (before !== after && at + before < page.used) page.bytes.copyWithin(at + after, at + before, page.used);
-  page.used = used;
-}
-
-function fieldBytes(length: number): number {
-  return length + (length < longLength ? 1 : 5);
-}
-
-/** Returns where the field's bytes begin. */
-function writeLength(bytes: Uint8Array, at: number, length: number): number {
-  bytes[at] = Math.min(length, longLength);
-  if (length >= longLength) new DataView(bytes.buffer).setUint32(at + 1, length);
-  return fieldStart(bytes, at);
-}
-
-function fieldStart(bytes: Uint8Array, at: number): number {
-  return at + (bytes[at] === longLength ? 5 : 1);
-}
-
-function fieldEnd(bytes: Uint8Array, at: number): number {
-  const length = bytes[at] ?? 0;
-  return length < longLength ? at + 1 + length : at + 5 + new DataView(bytes.buffer).getUint32(at + 1);
-}
-
-function entryEnd(bytes: Uint8Array, at: number): number {
-  return fieldEnd(bytes, fieldEnd(bytes, at));
-}
-
-function keyAt(bytes: Uint8Array, at: number): Binary {
-  return charactersOf(bytes.subarray(fieldStart(bytes, at), fieldEnd(bytes, at)));
-}
-
-function valueAt(bytes: Uint8Array, at: number): Uint8Array {
-  const field = fieldEnd(bytes, at);
-  return bytes.subarray(fieldStart(bytes, field), fieldEnd(bytes, field));
-}
-
-function commonLength(one: Binary, other: Binary): number {
-  const most = Math.min(one.length, other.length);
+function commonLength(one: Binary, other: Binary, most: number): number {
   let length = 0;
   while (length < most && one.charCodeAt(length) === other.charCodeAt(length)) length++;
   return length;
-}
-
-/** Negative if `bytes[start, end)` is the lower key. The first `known` bytes are equal. */
-function compare(bytes: Uint8Array, start: number, end: number, key: Binary, known: number): number {
-  const shared = Math.min(end - start, key.length);
-  for (let i = known; i < shared; i++) {
-    const difference = (bytes[start + i] ?? 0) - key.charCodeAt(i);
-    if (difference !== 0) return difference;
-  }
-  return end - start - key.length;
 }

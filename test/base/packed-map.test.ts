@@ -8,7 +8,18 @@ const shown = (entries: Iterable<readonly [string, Uint8Array]>) =>
 
 t.test('packed map: behaves as a sorted Map, with keys and values of all sizes', async (t) => {
   // The last two have another order in UTF-16.
-  const prefixes = ['', 'a/', 'a/1', 'b'.repeat(253), 'ü', '\ufeff', '\uff5e', '😀'];
+  const prefixes = [
+    '',
+    'a/',
+    'a/1',
+    'b'.repeat(253),
+    'b'.repeat(300),
+    'b'.repeat(700),
+    'ü',
+    '\ufeff',
+    '\uff5e',
+    '😀',
+  ];
   const sizes = [0, 4, 4, 4, 20, 20, 254, 255, 256, 2_040, 5_000];
   for (let seed = 1; seed <= 12; seed++) {
     const random = seededRandom(seed);
