@@ -8,7 +8,7 @@ import { fingerprintRow } from './codecs/fingerprint.ts';
 import { removeAccount } from './commands/accounts/delete-account.ts';
 import { EntryContext, type Tables } from './commands/context.ts';
 import { endToken } from './commands/tokens/revoke-token.ts';
-import { directConversationId } from './conversations/conversations.ts';
+import { directConversationId } from './conversations/conversation.ts';
 import { execute } from './execute.ts';
 import { RowLoader } from './row-loader.ts';
 import type { PasswordReset, Tombstone } from './rows/account-rows.ts';
@@ -93,6 +93,7 @@ export class ChatMachine implements ChatView {
     const events: ChatEvent[] = [];
     this.#clusterMs = entry.clusterMs;
     this.#format = entry.format;
+    this.#tables.conversations.closeOldest();
     for (const guest of this.#tables.leases.expired(entry.clusterMs)) {
       removeAccount(new EntryContext(entry, this.#tables, null, { account: guest, session: null }, events));
     }
@@ -248,7 +249,7 @@ export class ChatMachine implements ChatView {
   }
 
   conversation(id: ConversationId): ConversationView | undefined {
-    return this.#tables.conversations.byId(id);
+    return this.#tables.conversations.view(id);
   }
 
   conversationIds(): Iterable<ConversationId> {
@@ -275,7 +276,7 @@ export class ChatMachine implements ChatView {
 
   isRetentionDue(id: ConversationId, defaultMs: number | null, clusterMs: number): boolean {
     const { conversations, amendments, retention } = this.#tables;
-    const conversation = defaultMs === null && !retention.has(id) ? undefined : conversations.byId(id);
+    const conversation = defaultMs === null && !retention.has(id) ? undefined : conversations.view(id);
     if (conversation === undefined) return false;
     const revision = amendments.headOf(id)?.lastRevision ?? 0;
     return retention.isDue(id, { sequence: conversation.lastSequence, revision }, defaultMs, clusterMs);

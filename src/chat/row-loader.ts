@@ -5,6 +5,7 @@ import { AccountKeys } from './accounts/accounts.ts';
 import { devicesRow, profileRow } from './accounts/profiles.ts';
 import { pushCursorRow, pushSubscriptionRow } from './accounts/push-subscriptions.ts';
 import { lobbyId, storedConversation } from './conversations/conversation.ts';
+import { ConversationKeys } from './conversations/conversations.ts';
 import { importTicketRow, originRow } from './conversations/imports.ts';
 import { preferencesRow } from './conversations/preferences.ts';
 import { ThreadKeys } from './conversations/threads.ts';
@@ -34,6 +35,7 @@ import {
 } from './rows/conversation-rows.ts';
 import { fileReferenceRow, uploadLeaseRow } from './rows/file-rows.ts';
 import {
+  type ConversationData,
   decodeCounter,
   decodeGroup,
   decodeMembership,
@@ -46,7 +48,6 @@ import type { Thread } from './vocabulary/thread-types.ts';
 import type { Account } from './vocabulary/types.ts';
 
 const kinds = {
-  conversations: { prefix: rowPrefix.conversation, decode: storedConversation },
   groups: { prefix: rowPrefix.group, decode: decodeGroup },
   members: { prefix: rowPrefix.member, decode: decodeMembership },
   counters: {
@@ -82,6 +83,7 @@ const kinds = {
 /** These stay encoded. */
 const packedKinds = {
   accounts: accountRow,
+  conversations: { prefix: rowPrefix.conversation, decode: storedConversation },
   amendmentHeads: amendmentHeadRow,
   amendedMessages: amendedMessageRow,
   threads: threadRow,
@@ -96,6 +98,7 @@ export type DecodedRows = {
   readonly [Name in Kind]: NonNullable<ReturnType<(typeof kinds)[Name]['decode']>>[];
 } & Readonly<Record<keyof typeof packedKinds, PackedMap>> & {
     readonly accountKeys: AccountKeys;
+    readonly conversationKeys: ConversationKeys;
     readonly threadKeys: ThreadKeys;
   };
 
@@ -116,6 +119,7 @@ export class RowLoader {
   /** Conversations that have amended messages, each with the key of one of them. */
   readonly #amended = new Map<string, string>();
   readonly #accountKeys = new AccountKeys();
+  readonly #conversationKeys = new ConversationKeys();
   readonly #threadKeys = new ThreadKeys();
 
   /** Throws `CodedError` DATA_DAMAGED naming a row that cannot be decoded. */
@@ -129,6 +133,7 @@ export class RowLoader {
     if (Array.isArray(kind.rows)) kind.rows.push(row);
     else kind.rows.set(id, value);
     if (prefix === rowPrefix.account) this.#accountKeys.add(row as Account);
+    if (prefix === rowPrefix.conversation) this.#conversationKeys.add(row as ConversationData);
     if (prefix === rowPrefix.thread) this.#threadKeys.add(row as Thread);
     if (prefix === rowPrefix.amended) this.#amended.set(id.slice(0, id.lastIndexOf('/')), key);
   }
@@ -138,6 +143,7 @@ export class RowLoader {
     const rows = {
       ...Object.fromEntries(Array.from(this.#byPrefix.values(), ({ name, rows }) => [name, rows])),
       accountKeys: this.#accountKeys,
+      conversationKeys: this.#conversationKeys,
       threadKeys: this.#threadKeys,
     } as DecodedRows;
     checkGroups(rows);

@@ -10,6 +10,7 @@ import type { Tables } from './commands/context.ts';
 import { Amendments } from './conversations/amendments.ts';
 import { Conversations } from './conversations/conversations.ts';
 import { Details } from './conversations/details.ts';
+import { type DirectBounds, defaultDirectBounds } from './conversations/direct-conversations.ts';
 import { defaultFileBounds, type FileBounds, Files } from './conversations/files.ts';
 import { Hooks } from './conversations/hooks.ts';
 import { Imports } from './conversations/imports.ts';
@@ -33,12 +34,13 @@ import { type KeyedAnswerBounds, KeyedAnswers } from './sessions/keyed-answers.t
 import { defaultSessionBounds, type SessionBounds, Sessions } from './sessions/sessions.ts';
 import type { FrozenState } from './vocabulary/frozen-state.ts';
 
-export type TableBounds = Partial<SessionBounds & FileBounds & KeyedAnswerBounds>;
+export type TableBounds = Partial<SessionBounds & FileBounds & KeyedAnswerBounds & DirectBounds>;
 
 export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
+  const retention = new Retention(changes);
   return {
     accounts: new Accounts(changes),
-    conversations: new Conversations(changes),
+    conversations: new Conversations(changes, retention, { ...defaultDirectBounds, ...bounds }),
     senders: new Senders(changes),
     sessions: new Sessions(changes, { ...defaultSessionBounds, ...bounds }),
     files: new Files(changes, { ...defaultFileBounds, ...bounds }),
@@ -58,7 +60,7 @@ export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
     amendments: new Amendments(changes),
     hooks: new Hooks(changes),
     push: new PushSubscriptions(changes),
-    retention: new Retention(changes),
+    retention,
     details: new Details(changes),
     threads: new Threads(changes),
     imports: new Imports(changes),
@@ -69,7 +71,9 @@ export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
 
 export function restoreTables(tables: Tables, rows: DecodedRows): void {
   tables.accounts.restore(rows.accounts, rows.accountKeys);
-  tables.conversations.restore(rows.conversations, rows.groups, rows.members);
+  // Before the conversations, which read their first sequences from it.
+  tables.retention.restore(rows.retention);
+  tables.conversations.restore(rows.conversations, rows.conversationKeys, rows.groups, rows.members);
   tables.senders.restore(rows.counters, rows.receipts);
   tables.sessions.restore(rows.sessions);
   tables.files.restore(rows.fileReferences, rows.uploadLeases);
@@ -90,10 +94,6 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   tables.amendments.restore(rows.amendmentHeads, rows.amendedMessages);
   tables.hooks.restore(rows.hooks);
   tables.push.restore(rows.pushSubscriptions, rows.pushCursors);
-  tables.retention.restore(rows.retention);
-  for (const { conversation, firstSequence } of tables.retention.values()) {
-    tables.conversations.byId(conversation)?.cutFront(firstSequence);
-  }
   tables.details.restore(rows.details);
   tables.threads.restore(rows.threads, rows.threadKeys);
   tables.imports.restore(rows.origins, rows.importTickets);
@@ -104,7 +104,7 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
 export function freezeTables(tables: Tables): FrozenState {
   const retention = tables.retention.copy();
   return {
-    ...tables.conversations.frozen(),
+    ...tables.conversations.frozen(retention),
     amended: tables.amendments.frozen(),
     threadsIn: tables.threads.frozen(),
     retentionOf: (conversation) => retention.get(conversation),

@@ -114,7 +114,8 @@ export class SimulatedNode {
     if (found.discarded !== null) this.#environment.onDiscarded(this.node);
     const identity = wiring.identity(found.identity, context);
     this.incarnation = identity.incarnation;
-    this.#chat = new ChatMachine(bounds);
+    // The reference machine keeps all direct conversations as objects.
+    this.#chat = new ChatMachine({ ...bounds, openDirects: 1 });
     this.#store = watch.store(this.node, wiring.store(found.store, context));
     const log = watch.log(this.node, identity.incarnation, wiring.log(found.log, context));
     await this.#assemble({ ...found, identity, log, store: this.#store }, this.#chat, disk, context);

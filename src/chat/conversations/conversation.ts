@@ -332,12 +332,26 @@ export class Lobby extends LargeConversation implements LobbyView, ConversationD
 
 export type Conversation = DirectConversation | Group | Lobby;
 
-/** Decodes a row straight into its conversation, so that a start does not hold all of them twice. Null if the row cannot be read. */
-export function storedConversation(id: ConversationId, value: Uint8Array): DirectConversation | Lobby | null {
+/** The same for both sides: the smaller id comes first. */
+export function directConversationId(a: AccountId, b: AccountId): ConversationId {
+  return a <= b ? `d:${a}:${b}` : `d:${b}:${a}`;
+}
+
+/** Both accounts of a direct conversation, from its id; the same one twice in a conversation with oneself. */
+export function endsOf(id: ConversationId): readonly [AccountId, AccountId] {
+  const colon = id.lastIndexOf(':');
+  return [Number(id.slice('d:'.length, colon)), Number(id.slice(colon + 1))];
+}
+
+/** The row of a direct conversation or the lobby. Null if it cannot be read. */
+export function storedConversation(id: ConversationId, value: Uint8Array): ConversationData | null {
   const data = decodeConversation(id, value);
-  if (data === null) return null;
-  if (id === lobbyId) return new Lobby(data);
-  const [first, second, third] = data.memberships;
-  const isValid = third === undefined && (second === undefined || second.account !== first?.account);
-  return isValid ? new DirectConversation(data) : null;
+  if (data === null || id === lobbyId) return data;
+  const ends = endsOf(id);
+  const [first, second] = data.memberships;
+  const isValid =
+    data.memberships.length <= 2 &&
+    (second === undefined || second.account !== first?.account) &&
+    data.memberships.every(({ account }) => ends.includes(account));
+  return isValid ? data : null;
 }

@@ -1,35 +1,61 @@
 /** All conversations, by id and by member. */
+
+import { PackedMap } from '../../base/packed-map.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
-import type { GroupData, MemberData } from '../rows/row-codec.ts';
+import type { ConversationData, GroupData, MemberData } from '../rows/row-codec.ts';
 import type { EntryMetadata } from '../vocabulary/entry-metadata.ts';
 import type { FrozenState } from '../vocabulary/frozen-state.ts';
 import type { AccountId, ConversationId, MembershipData, Message } from '../vocabulary/types.ts';
-import { type Conversation, DirectConversation, Group, Lobby, lobbyId } from './conversation.ts';
+import type { ConversationView, DirectView } from '../vocabulary/view.ts';
+import {
+  type Conversation,
+  DirectConversation,
+  directConversationId,
+  endsOf,
+  Group,
+  Lobby,
+  lobbyId,
+} from './conversation.ts';
+import { type DirectBounds, DirectConversations, type Fronts } from './direct-conversations.ts';
 import { FrozenConversations } from './frozen-conversations.ts';
 import { Groups } from './groups.ts';
 import type { Membership } from './membership.ts';
 
-/** The same for both sides: the smaller id comes first. */
-export function directConversationId(a: AccountId, b: AccountId): ConversationId {
-  return a <= b ? `d:${a}:${b}` : `d:${b}:${a}`;
+/** Groups, and of direct conversations the account at the other end. Arrays, since most accounts have few and a `Set` takes more memory. */
+type ByAccount = Map<AccountId, (Group | AccountId)[]>;
+
+/** The lobby, and the stored direct conversations by member. Collected while their rows are checked, so that a start decodes them once. */
+export class ConversationKeys {
+  readonly byAccount: ByAccount = new Map();
+  lobby = emptyLobby();
+
+  add(data: ConversationData): void {
+    if (data.id === lobbyId) this.lobby = new Lobby(data);
+    else indexDirect(this.byAccount, data.id, data.memberships);
+  }
 }
 
+/** Commands get conversations that they may change until their entry ends. Readers get views. */
 export class Conversations {
   readonly #changes: ChangeSet;
+  readonly #fronts: Fronts;
   readonly #groups = new Groups();
-  readonly #direct = new Map<ConversationId, DirectConversation>();
-  /** Without the lobby. Arrays, since most accounts have few conversations and a `Set` takes more memory. */
-  readonly #byAccount = new Map<AccountId, (DirectConversation | Group)[]>();
+  readonly #direct: DirectConversations;
+  /** Without the lobby. */
+  #byAccount: ByAccount = new Map();
   #lobby = emptyLobby();
   /** A sender's messages come in runs, so this saves building and hashing the same id. */
   #lastDirect: {
     readonly a: AccountId;
     readonly b: AccountId;
+    readonly version: number;
     readonly conversation: DirectConversation;
   } | null = null;
 
-  constructor(changes: ChangeSet) {
+  constructor(changes: ChangeSet, fronts: Fronts, bounds: DirectBounds) {
     this.#changes = changes;
+    this.#fronts = fronts;
+    this.#direct = new DirectConversations(fronts, bounds);
   }
 
   /** Read-only: groups change through this class, which records the changes. */
@@ -43,34 +69,47 @@ export class Conversations {
 
   byId(id: ConversationId): Conversation | undefined {
     if (id === lobbyId) return this.#lobby;
-    return this.#direct.get(id) ?? this.#groups.byId(id);
+    return this.#groups.byId(id) ?? this.#direct.open(id);
+  }
+
+  view(id: ConversationId): ConversationView | undefined {
+    if (id === lobbyId) return this.#lobby;
+    return this.#groups.byId(id) ?? (this.#direct.has(id) ? this.#direct.view(id) : undefined);
   }
 
   /** Unordered. */
   *ids(): Iterable<ConversationId> {
     yield lobbyId;
-    yield* this.#direct.keys();
+    yield* this.#direct.ids();
     for (const { id } of this.#groups.all()) yield id;
   }
 
   /** Unordered, without the lobby. */
-  of(account: AccountId): readonly (DirectConversation | Group)[] {
-    return [...(this.#byAccount.get(account) ?? [])];
+  of(account: AccountId): readonly (DirectView | Group)[] {
+    return (this.#byAccount.get(account) ?? []).map((own) =>
+      typeof own === 'number' ? this.#direct.view(directConversationId(account, own)) : own,
+    );
   }
 
-  frozen(): Pick<FrozenState, 'groups' | 'lobby' | 'directs'> {
+  /** `fronts`: a copy that later changes do not affect. */
+  frozen(fronts: Fronts): Pick<FrozenState, 'groups' | 'lobby' | 'directs'> {
     return {
       groups: new FrozenConversations(this.#groups.inOrder()),
       lobby: new FrozenConversations([this.#lobby]).at(0),
-      directs: new FrozenConversations(this.#direct.values()),
+      directs: this.#direct.frozen(fronts),
     };
+  }
+
+  /** Call it between entries. */
+  closeOldest(): void {
+    this.#direct.closeOldest();
   }
 
   knownDirect(a: AccountId, b: AccountId): DirectConversation | undefined {
     const last = this.#lastDirect;
-    if (last?.a === a && last.b === b) return last.conversation;
-    const conversation = this.#direct.get(directConversationId(a, b));
-    if (conversation !== undefined) this.#lastDirect = { a, b, conversation };
+    if (last?.a === a && last.b === b && last.version === this.#direct.version) return last.conversation;
+    const conversation = this.#direct.open(directConversationId(a, b));
+    if (conversation !== undefined) this.#lastDirect = { a, b, version: this.#direct.version, conversation };
     return conversation;
   }
 
@@ -97,7 +136,7 @@ export class Conversations {
   /** Adds the membership of a restored account. */
   returnTo(conversation: DirectConversation, membership: MembershipData): void {
     conversation.enter(membership);
-    this.#indexByAccount(membership.account, conversation);
+    indexDirect(this.#byAccount, conversation.id, [membership]);
     this.#changes.put(conversation);
   }
 
@@ -124,7 +163,7 @@ export class Conversations {
     conversation.recordMembership(this.#changes, conversation.enter(membership));
     if (conversation.kind === 'lobby') return;
     this.#groups.forgetOrder(conversation);
-    this.#indexByAccount(membership.account, conversation);
+    index(this.#byAccount, membership.account, conversation);
   }
 
   leave(group: Group, account: AccountId): void {
@@ -198,38 +237,45 @@ export class Conversations {
 
   /** Removes an account from its direct conversations, and deletes those without members. */
   leaveDirect(account: AccountId): void {
-    for (const conversation of this.of(account)) {
-      if (conversation.kind !== 'direct') continue;
+    for (const other of this.#byAccount.get(account) ?? []) {
+      const conversation = typeof other === 'number' ? this.knownDirect(account, other) : undefined;
+      if (conversation === undefined) continue;
       conversation.leave(account);
       if (conversation.members.length > 0) {
         this.#changes.put(conversation);
       } else {
         this.#direct.delete(conversation.id);
-        this.#lastDirect = null;
         this.#changes.delete(conversation);
         this.#changes.dropStream(conversation.id);
       }
     }
-    this.#keepOf(account, ({ kind }) => kind !== 'direct');
+    this.#keepOf(account, (own) => typeof own !== 'number');
     this.#lobby.leave(this.#changes, account);
   }
 
+  /** `rows`: those of the direct conversations and the lobby. */
   restore(
-    conversations: readonly (DirectConversation | Lobby)[],
+    rows: PackedMap,
+    keys: ConversationKeys,
     groups: readonly GroupData[],
     members: readonly MemberData[],
   ): void {
-    for (const conversation of conversations) {
-      if (conversation.kind === 'lobby') this.#lobby = conversation;
-      else this.#insertDirect(conversation);
-    }
+    rows.delete(lobbyId);
+    this.#direct.restore(rows);
+    this.#byAccount = keys.byAccount;
+    this.#lobby = keys.lobby;
     for (const data of groups) this.#groups.add(new Group(data));
+    for (const large of [this.#lobby, ...this.#groups.all()])
+      large.cutFront(this.#fronts.get(large.id)?.firstSequence ?? 1);
     const inOrder = [...members].sort((a, b) => a.joinedIndex - b.joinedIndex || a.account - b.account);
     for (const member of inOrder) this.#restoreMember(member.conversation, member);
   }
 
   *rows(): Iterable<Row> {
-    yield* this.#direct.values();
+    for (const id of this.#direct.ids()) {
+      const conversation = this.#direct.peek(id);
+      if (conversation !== undefined) yield conversation;
+    }
     if (this.#lobby.lastSequence > 0) yield this.#lobby;
     yield* this.#lobby.memberRows();
     for (const group of this.#groups.all()) {
@@ -239,8 +285,7 @@ export class Conversations {
   }
 
   clear(): void {
-    this.#direct.clear();
-    this.#lastDirect = null;
+    this.#direct.restore(new PackedMap());
     this.#byAccount.clear();
     this.#groups.clear();
     this.#lobby = emptyLobby();
@@ -249,7 +294,8 @@ export class Conversations {
   #openDirect(a: AccountId, b: AccountId, memberships: readonly MembershipData[]): DirectConversation {
     const id = directConversationId(a, b);
     const opened = new DirectConversation({ id, memberships, lastSequence: 0, lastIndex: 0 });
-    this.#insertDirect(opened);
+    this.#direct.add(opened);
+    indexDirect(this.#byAccount, id, memberships);
     return opened;
   }
 
@@ -265,28 +311,28 @@ export class Conversations {
     const group = this.#groups.byId(conversation);
     if (group !== undefined) {
       group.enter(data);
-      this.#indexByAccount(data.account, group);
+      index(this.#byAccount, data.account, group);
     } else if (conversation === lobbyId) {
       this.#lobby.enter(data);
     }
   }
 
-  #insertDirect(conversation: DirectConversation): void {
-    this.#direct.set(conversation.id, conversation);
-    for (const member of conversation.members) this.#indexByAccount(member, conversation);
-  }
-
-  #keepOf(account: AccountId, isKept: (conversation: Conversation) => boolean): void {
+  #keepOf(account: AccountId, isKept: (own: Group | AccountId) => boolean): void {
     const kept = this.#byAccount.get(account)?.filter(isKept) ?? [];
     if (kept.length === 0) this.#byAccount.delete(account);
     else this.#byAccount.set(account, kept);
   }
+}
 
-  #indexByAccount(account: AccountId, conversation: DirectConversation | Group): void {
-    const own = this.#byAccount.get(account);
-    if (own === undefined) this.#byAccount.set(account, [conversation]);
-    else own.push(conversation);
-  }
+function index(byAccount: ByAccount, account: AccountId, added: Group | AccountId): void {
+  const own = byAccount.get(account);
+  if (own === undefined) byAccount.set(account, [added]);
+  else own.push(added);
+}
+
+function indexDirect(byAccount: ByAccount, id: ConversationId, members: readonly MembershipData[]): void {
+  const [a, b] = endsOf(id);
+  for (const { account } of members) index(byAccount, account, account === a ? b : a);
 }
 
 function emptyLobby(): Lobby {

@@ -3,20 +3,19 @@ import { ByteReader, ByteWriter } from '../codecs/bytes.ts';
 import { readCursors, writeCursors } from '../rows/row-codec.ts';
 import type { FrozenConversation, FrozenList } from '../vocabulary/frozen-state.ts';
 import type { ConversationId, MembershipData } from '../vocabulary/types.ts';
-import type { Conversation } from './conversation.ts';
+import type { Group, Lobby } from './conversation.ts';
 
-/** A copy of conversations with their cursors. It is made in one turn, so it is encoded: that allocates no object for each. */
+/** A copy of groups with their cursors. It is made in one turn, so it is encoded: that allocates no object for each. */
 export class FrozenConversations implements FrozenList {
-  readonly ids: ConversationId[] = [];
+  readonly #ids: ConversationId[] = [];
   readonly #offsets: number[] = [];
   readonly #bytes: Uint8Array;
 
-  constructor(conversations: Iterable<Conversation>) {
+  constructor(conversations: Iterable<Group | Lobby>) {
     const writer = new ByteWriter();
     for (const conversation of conversations) {
-      const memberships =
-        conversation.kind === 'direct' ? conversation.memberships : [...conversation.memberRows()];
-      this.ids.push(conversation.id);
+      const memberships = [...conversation.memberRows()];
+      this.#ids.push(conversation.id);
       this.#offsets.push(writer.length);
       writer.integer(conversation.firstSequence);
       writer.integer(conversation.lastSequence);
@@ -32,7 +31,7 @@ export class FrozenConversations implements FrozenList {
   }
 
   at(position: number): FrozenConversation {
-    const id = this.ids[position];
+    const id = this.#ids[position];
     assert(id !== undefined, 'the position is in the list');
     const reader = new ByteReader(this.#bytes.subarray(this.#offsets[position]));
     const [firstSequence, lastSequence] = [reader.integer(), reader.integer()];

@@ -16,16 +16,22 @@ export interface FrozenConversation {
 
 /** Decodes a conversation each time it is asked for. */
 export interface FrozenList {
-  readonly ids: readonly ConversationId[];
   at(position: number): FrozenConversation;
+}
+
+/** Decodes a conversation each time it is asked for. */
+export interface FrozenDirects {
+  readonly size: number;
+  /** Unordered. */
+  all(): Iterable<FrozenConversation>;
+  byId(id: ConversationId): FrozenConversation;
 }
 
 export interface FrozenState {
   /** In the order of `ChatView.groups`. */
   readonly groups: FrozenList;
   readonly lobby: FrozenConversation;
-  /** Unordered. */
-  readonly directs: FrozenList;
+  readonly directs: FrozenDirects;
   amended(conversation: ConversationId, sequence: number): AmendedMessage | undefined;
   /** Sorted by root. */
   threadsIn(conversation: ConversationId): readonly Thread[];

@@ -1,5 +1,5 @@
 /** Imports the lines of Conclave's own export, and maps their names to the ids of the cluster. */
-import { directConversationId } from '../../chat/conversations/conversations.ts';
+import { directConversationId } from '../../chat/conversations/conversation.ts';
 import type { WireRecord } from '../../gateway/transfer/file-importer.ts';
 import { decodeManifest } from '../../protocol/manifest.ts';
 import { type Outcome, RecordQueue } from './record-queue.ts';

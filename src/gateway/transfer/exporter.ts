@@ -9,7 +9,7 @@ import { inSlices } from '../../base/slices.ts';
 import { decodeAmendment } from '../../chat/codecs/amendment-codec.ts';
 import { decodeMessage } from '../../chat/codecs/message-codec.ts';
 import { amendmentStream } from '../../chat/conversations/amendments.ts';
-import { lobbyId } from '../../chat/conversations/conversation.ts';
+import { endsOf, lobbyId } from '../../chat/conversations/conversation.ts';
 import type { AmendedMessage } from '../../chat/vocabulary/amendment-types.ts';
 import type { FileDescription } from '../../chat/vocabulary/file-types.ts';
 import type { FrozenConversation, FrozenState } from '../../chat/vocabulary/frozen-state.ts';
@@ -105,24 +105,25 @@ export class Exporter {
     const accounts = this.#accounts;
     // Linked lists of positions, one for each account.
     const first = new Int32Array(accounts.count + 1).fill(-1);
-    const next = new Int32Array(directs.ids.length);
-    for await (const slice of inSlices(directs.ids.keys(), this.#clock)) {
-      for (const position of slice) {
-        const members = directs.at(position).memberships.map(({ account }) => accounts.positionOf(account));
+    const next = new Int32Array(directs.size);
+    const ids: ConversationId[] = [];
+    for await (const slice of inSlices(directs.all(), this.#clock)) {
+      for (const { id, memberships } of slice) {
+        const members = memberships.map(({ account }) => accounts.positionOf(account));
         const firstMember = Math.min(accounts.count, ...members);
-        next[position] = first[firstMember] ?? -1;
-        first[firstMember] = position;
+        next[ids.length] = first[firstMember] ?? -1;
+        first[firstMember] = ids.length;
+        ids.push(id);
       }
     }
     const withReceipts = new Set(accounts.receipts.map(({ conversation }) => conversation));
     const namesForReceipts = new Map<ConversationId, readonly string[]>();
     for (const head of first.subarray(0, accounts.count)) {
-      const own: number[] = [];
-      for (let position = head; position >= 0; position = next[position] ?? -1) own.push(position);
-      for (const position of this.#inOrder(own)) {
-        const direct = directs.at(position);
-        const names = yield* this.#direct(direct);
-        if (withReceipts.has(direct.id)) namesForReceipts.set(direct.id, names);
+      const own: ConversationId[] = [];
+      for (let position = head; position >= 0; position = next[position] ?? -1) own.push(ids[position] ?? '');
+      for (const id of this.#inOrder(own)) {
+        const names = yield* this.#direct(directs.byId(id));
+        if (withReceipts.has(id)) namesForReceipts.set(id, names);
       }
     }
     for (const receipt of accounts.receipts) {
@@ -227,7 +228,7 @@ export class Exporter {
   }
 
   /** Orders direct conversations by the other member: accounts by UUID, then deleted accounts by number, then unnumbered ones by id. */
-  #inOrder(positions: readonly number[]): readonly number[] {
+  #inOrder(ids: readonly ConversationId[]): readonly ConversationId[] {
     const accounts = this.#accounts;
     const rank = (ends: readonly AccountId[]): readonly [number, string | number] => {
       const deleted = ends.find((end) => !accounts.has(end));
@@ -236,10 +237,10 @@ export class Exporter {
       const number = accounts.numberOf(deleted);
       return number === undefined ? [2, deleted] : [1, number];
     };
-    return positions
-      .map((position) => ({ position, rank: rank(endsOf(this.#state.directs.ids[position] ?? '')) }))
+    return ids
+      .map((id) => ({ id, rank: rank(endsOf(id)) }))
       .sort((a, b) => a.rank[0] - b.rank[0] || (a.rank[1] < b.rank[1] ? -1 : 1))
-      .map(({ position }) => position);
+      .map(({ id }) => id);
   }
 
   /** Guests are not exported: their groups go to the member who would inherit them. */
@@ -292,9 +293,4 @@ function exportedBody(body: MessageBody): MessageBody {
 /** Copies the fields, since later entries can change a group. */
 function headOf({ name, alias, owner, passwordHash, createdMs, address, visibility }: GroupView) {
   return { name, alias, owner, passwordHash, createdMs, address, visibility };
-}
-
-/** Both accounts of a direct conversation, from its id; the same one twice in a conversation with oneself. */
-function endsOf(id: ConversationId): readonly AccountId[] {
-  return id.split(':').slice(1).map(Number);
 }

@@ -83,7 +83,7 @@ function oddStep({ machine }: World, ids: readonly number[], random: Random): [C
 t.test('odd records are answered, and leave a state that a restart reproduces', async (t) => {
   for (let seed = 1; seed <= 30; seed++) {
     const random = seededRandom(seed);
-    const [steady, restarted] = [new World(), new World()];
+    const [steady, restarted] = [new World({ openDirects: 100 }), new World({ openDirects: 0 })];
     const ids = [1, 2, 3];
     const steps = names.map((name): [Command, number | null] => [
       { kind: 'import', record: accountRecord(name) },
@@ -109,3 +109,17 @@ t.test('a returning account that a direct conversation lists twice becomes a mem
   t.equal(load({ kind: 'direct', ends: [ann, bob], places: [placeOf(bob), placeOf(bob)] }), 'imported');
   t.match(world.machine.conversationsOf(bob), [{ members: [ann, bob] }]);
 });
+
+t.test(
+  'delivery in an imported direct conversation begins at the same message after a restart',
+  async (t) => {
+    const world = new World();
+    const [ann, bob] = [world.register('ann'), world.register('bob')];
+    const places = [placeOf(ann), { ...placeOf(bob), joinedBehind: 2 }];
+    world.raw({ kind: 'import', record: { kind: 'direct', ends: [ann, bob], places } });
+    const begins = () => world.machine.conversationsOf(bob).map((own) => own.joinedBehind(bob));
+    t.strictSame(begins(), [0]);
+    await world.reload();
+    t.strictSame(begins(), [0]);
+  },
+);

@@ -1,10 +1,8 @@
 import { decodeMessage } from '../../../src/chat/codecs/message-codec.ts';
 import { encodeProposal, type Proposal } from '../../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
-import type { FileBounds } from '../../../src/chat/conversations/files.ts';
 import { ChatMachine } from '../../../src/chat/machine.ts';
-import type { KeyedAnswerBounds } from '../../../src/chat/sessions/keyed-answers.ts';
-import type { SessionBounds } from '../../../src/chat/sessions/sessions.ts';
+import type { TableBounds } from '../../../src/chat/tables.ts';
 import type {
   AccountId,
   ChatEvent,
@@ -31,11 +29,12 @@ export class World {
   clusterMs = 0;
   /** Data format of the cluster, see `EntryMetadata.format`. */
   format = Number.POSITIVE_INFINITY;
-  readonly #bounds: Partial<SessionBounds & FileBounds & KeyedAnswerBounds>;
+  readonly #bounds: TableBounds;
 
-  constructor(bounds: Partial<SessionBounds & FileBounds & KeyedAnswerBounds> = {}) {
-    this.#bounds = bounds;
-    this.machine = new ChatMachine(bounds);
+  constructor(bounds: TableBounds = {}) {
+    // So that a few direct conversations are enough to close and reopen them.
+    this.#bounds = { openDirects: 1, ...bounds };
+    this.machine = new ChatMachine(this.#bounds);
   }
 
   applyBytes(command: Uint8Array): Answer {

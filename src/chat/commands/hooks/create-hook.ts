@@ -2,7 +2,7 @@ import { groupNameIn, lobbyName } from '../../../base/addresses.ts';
 import { limits } from '../../../base/limits.ts';
 import { optional, text, textOrNull } from '../../codecs/fields.ts';
 import type { Conversation } from '../../conversations/conversation.ts';
-import { directConversationId } from '../../conversations/conversations.ts';
+import { directConversationId } from '../../conversations/conversation.ts';
 import { foldName } from '../../names/names.ts';
 import { isDisplayName } from '../../names/profile-fields.ts';
 import { botSettings } from '../../rows/conversation-rows.ts';

@@ -190,7 +190,7 @@ function importDirect({ tables, entry }: Context, { ends, places }: RecordOf<'di
     const isBack = ({ account }: ImportedMembership): boolean =>
       ends.includes(account) && !known.includes(account) && accounts.byId(account) !== undefined;
     for (const place of entry.format < 3 ? [] : places) {
-      if (isBack(place)) conversations.returnTo(known, membershipOf(place));
+      if (isBack(place)) conversations.returnTo(known, directMembershipOf(place));
     }
     return imported(null, known.id);
   }
@@ -200,7 +200,7 @@ function importDirect({ tables, entry }: Context, { ends, places }: RecordOf<'di
     new Set(members).size === members.length &&
     members.every((account) => ends.includes(account) && accounts.byId(account) !== undefined);
   if (!isValid) return reject('UNKNOWN_USER');
-  return imported(null, conversations.openDirect(a, b, places.map(membershipOf)).id);
+  return imported(null, conversations.openDirect(a, b, places.map(directMembershipOf)).id);
 }
 
 function importMember(context: Context, { conversation: id, place }: RecordOf<'member'>): Result {
@@ -218,4 +218,9 @@ function importMember(context: Context, { conversation: id, place }: RecordOf<'m
 
 function membershipOf({ singles, ...membership }: ImportedMembership): MembershipData {
   return { ...membership, outOfOrderAcks: singles, joinedIndex: 0 };
+}
+
+/** The row of a direct conversation has no `joinedBehind`. */
+function directMembershipOf(place: ImportedMembership): MembershipData {
+  return { ...membershipOf(place), joinedBehind: 0 };
 }

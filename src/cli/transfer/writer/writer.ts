@@ -1,5 +1,5 @@
 /** Writes the model to a cluster: accounts, conversations, messages, members. Each step finds what an earlier run has done. */
-import { directConversationId } from '../../../chat/conversations/conversations.ts';
+import { directConversationId } from '../../../chat/conversations/conversation.ts';
 import type { Conversation } from '../model.ts';
 import { quote } from '../report.ts';
 import { GroupPlan, isOpen } from './group-plan.ts';

@@ -1,0 +1,74 @@
+import type { AccountId, ConversationId, MembershipData } from '../vocabulary/types.ts';
+import type { DirectView } from '../vocabulary/view.ts';
+import { DirectConversation } from './conversation.ts';
+
+interface Source {
+  readonly version: number;
+  peek(id: ConversationId): DirectConversation | undefined;
+}
+
+/**
+ * Shows the current state of a direct conversation, also to a reader that keeps it while entries are applied. It decodes nothing until it is
+ * read. A deleted conversation has no members and no messages.
+ */
+export class LiveDirect implements DirectView {
+  readonly kind = 'direct';
+  readonly id: ConversationId;
+  readonly #source: Source;
+  #known: DirectConversation | null = null;
+  #version = 0;
+
+  constructor(source: Source, id: ConversationId) {
+    this.#source = source;
+    this.id = id;
+  }
+
+  get lastSequence(): number {
+    return this.#current().lastSequence;
+  }
+
+  get lastIndex(): number {
+    return this.#current().lastIndex;
+  }
+
+  get firstSequence(): number {
+    return this.#current().firstSequence;
+  }
+
+  get members(): readonly AccountId[] {
+    return this.#current().members;
+  }
+
+  includes(account: AccountId): boolean {
+    return this.#current().includes(account);
+  }
+
+  membership(account: AccountId): MembershipData | undefined {
+    return this.#current().membership(account);
+  }
+
+  delivered(account: AccountId): number {
+    return this.#current().delivered(account);
+  }
+
+  read(account: AccountId): number {
+    return this.#current().read(account);
+  }
+
+  joinedBehind(account: AccountId): number {
+    return this.#current().joinedBehind(account);
+  }
+
+  isDelivered(account: AccountId, sequence: number): boolean {
+    return this.#current().isDelivered(account, sequence);
+  }
+
+  #current(): DirectConversation {
+    if (this.#known !== null && this.#version === this.#source.version) return this.#known;
+    const { id } = this;
+    this.#known =
+      this.#source.peek(id) ?? new DirectConversation({ id, memberships: [], lastSequence: 0, lastIndex: 0 });
+    this.#version = this.#source.version;
+    return this.#known;
+  }
+}
