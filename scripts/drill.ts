@@ -13,6 +13,7 @@ import { runFile } from '../test/harness/drill/file.ts';
 import { membersDrillSize, runMembers } from '../test/harness/drill/members.ts';
 import { runMix } from '../test/harness/drill/mix/mix-drill.ts';
 import { runRolling } from '../test/harness/drill/rolling.ts';
+import { runTransfers } from '../test/harness/drill/transfers.ts';
 import type { RealCluster, RealClusterOptions } from '../test/harness/real-cluster.ts';
 import { readCommandLine, runToEnd, withCluster } from './support/program.ts';
 
@@ -24,6 +25,7 @@ const program: Program = {
     { name: 'kills', value: 'N', help: 'how often the leader is killed (default 5)' },
     { name: 'hang', help: 'pause the leader with SIGSTOP instead of killing it' },
     { name: 'hand-overs', value: 'N', help: 'instead: restart the leader N times; no request may fail' },
+    { name: 'transfers', value: 'N', help: 'instead: transfer the leadership N times, without a restart' },
     { name: 'rolling', help: 'instead: restart each node in turn; no request may fail' },
     { name: 'rounds', value: 'N', help: 'with --rolling: restarts of each node (default 3)' },
     { name: 'mix', help: 'instead: clients of all line dialects, with groups and files' },
@@ -49,21 +51,26 @@ const { numbers, args, json } = readCommandLine(program, (given) => ({
   numbers: {
     kills: given.integer('kills', 0, 1_000) ?? 5,
     handOvers: given.integer('hand-overs', 1, 1_000) ?? null,
+    transfers: given.integer('transfers', 1, 1_000) ?? null,
     damage: given.integer('damage', 1, 1_000_000) ?? null,
     file: given.integer('file', 1, 16_000) ?? null,
     rounds: given.integer('rounds', 1, 100) ?? 3,
     changes: given.integer('changes', 1, 1_000) ?? 50,
     rate: given.integer('rate', 1, 20_000) ?? 400,
     writers: given.integer('writers', 1, 64) ?? 4,
-    nodes: nodesOf(given.text('nodes') ?? '3', given.has('hang')),
+    nodes: nodesOf(
+      given.text('nodes') ?? '3',
+      ['hang', 'transfers'].find((flag) => given.has(flag)),
+    ),
     seed: given.integer('seed', 0, 2 ** 32) ?? randomInt(2 ** 31),
   },
   args: given,
   json: given.has('json'),
 }));
 
-function nodesOf(text: string, hangs: boolean): number {
-  if (hangs && text === '1') throw new CodedError('USAGE', '--hang needs 3 or 5 nodes');
+/** `flag`: one that was given and needs a second node. */
+function nodesOf(text: string, flag: string | undefined): number {
+  if (flag !== undefined && text === '1') throw new CodedError('USAGE', `--${flag} needs 3 or 5 nodes`);
   if (/^[135]$/.test(text)) return Number(text);
   throw new CodedError('USAGE', `--nodes must be 1 or 3 or 5, not "${text}"`);
 }
@@ -105,6 +112,10 @@ function kindOf(): DrillKind {
   if (numbers.handOvers !== null) {
     const plan = { ...options, rounds: numbers.handOvers, isLeaderOnly: true };
     return { what: `${plan.rounds} hand-overs`, cluster: { nodes }, run: (at) => runRolling(at, plan) };
+  }
+  if (numbers.transfers !== null) {
+    const plan = { ...options, transfers: numbers.transfers };
+    return { what: `${plan.transfers} transfers`, cluster: { nodes }, run: (at) => runTransfers(at, plan) };
   }
   if (numbers.file !== null) {
     const mebibytes = numbers.file;

@@ -3,6 +3,7 @@ import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
 import { runDrill } from '../harness/drill/drill.ts';
 import { runRolling } from '../harness/drill/rolling.ts';
+import { runTransfers } from '../harness/drill/transfers.ts';
 import { runUnderLoad } from '../harness/drill/under-load.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 import { fileTimeoutMs } from './support/file-timeout.ts';
@@ -41,8 +42,13 @@ t.test('five nodes: the cluster survives the death of the leader and another nod
   });
 });
 
-t.test('rolling restart: no request of a library client fails', async (t) => {
+t.test('transfers and a rolling restart: no request of a library client fails', async (t) => {
   await withNodes(3, async (cluster) => {
+    const { term } = await cluster.leader();
+    const moved = await runTransfers(cluster, { ...load, transfers: 2, label: 'move' });
+    t.match(moved, { ...flawless, failed: 0 });
+    t.same(moved.failures, []);
+    t.ok((await cluster.leader()).term >= term + 2, 'each transfer began a term');
     const report = await runRolling(cluster, { ...load, rounds: 1, label: 'roll' });
     t.match(report, { ...flawless, restarts: 3, failed: 0 });
     t.same(report.failures, []);
