@@ -174,7 +174,8 @@ export class PackedMap {
     let page = this.#pages[this.#page];
     const isBehindAll = this.#page === this.#pages.length - 1 && this.#at === page?.used;
     if (page === undefined || (isBehindAll && page.used + keyBytes(key.length) + valueBytes > pageBytes)) {
-      page = pageOf(page === undefined ? '' : key, new Uint8Array(0), 0);
+      // A copy, since a substring keeps its whole text in memory.
+      page = pageOf(page === undefined ? '' : structuredClone(key), new Uint8Array(0), 0);
       this.#page = this.#pages.push(page) - 1;
       this.#at = 0;
       this.#before = 0;

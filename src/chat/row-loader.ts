@@ -116,8 +116,6 @@ export class RowLoader {
       { name, decode, rows: name in packedKinds ? new PackedMap() : [] },
     ]),
   );
-  /** Conversations that have amended messages, each with the key of one of them. */
-  readonly #amended = new Map<string, string>();
   readonly #accountKeys = new AccountKeys();
   readonly #conversationKeys = new ConversationKeys();
   readonly #threadKeys = new ThreadKeys();
@@ -135,7 +133,6 @@ export class RowLoader {
     if (prefix === rowPrefix.account) this.#accountKeys.add(row as Account);
     if (prefix === rowPrefix.conversation) this.#conversationKeys.add(row as ConversationData);
     if (prefix === rowPrefix.thread) this.#threadKeys.add(row as Thread);
-    if (prefix === rowPrefix.amended) this.#amended.set(id.slice(0, id.lastIndexOf('/')), key);
   }
 
   /** Throws `CodedError` DATA_DAMAGED naming a row whose parent is missing. */
@@ -147,10 +144,7 @@ export class RowLoader {
       threadKeys: this.#threadKeys,
     } as DecodedRows;
     checkGroups(rows);
-    for (const [conversation, key] of this.#amended) {
-      if (rows.amendmentHeads.get(conversation) === undefined)
-        throw damaged(key, 'is of amendments that are missing');
-    }
+    checkAmendments(rows);
     return rows;
   }
 }
@@ -160,6 +154,13 @@ function checkGroups({ groups, members }: DecodedRows): void {
   for (const { conversation, account } of members) {
     if (conversation === lobbyId || groupIds.has(conversation)) continue;
     throw damaged(`${rowPrefix.member}${conversation}/${account}`, 'is of a group that is missing');
+  }
+}
+
+function checkAmendments({ amendedMessages, amendmentHeads }: DecodedRows): void {
+  for (const [id] of amendedMessages.entries()) {
+    if (amendmentHeads.get(id.slice(0, id.lastIndexOf('/'))) !== undefined) continue;
+    throw damaged(rowPrefix.amended + id, 'is of amendments that are missing');
   }
 }
 

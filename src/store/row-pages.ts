@@ -1,15 +1,16 @@
-/** Reads all rows, verified, in pages. A start reads hundreds of thousands, so a row costs neither a buffer nor a step of a generator. */
+/** Reads all rows, verified, in pages. A start reads hundreds of thousands, so a waiting row is no object, nor a step of a generator. */
 import { type Database, type Scan, scanPages } from './database.ts';
 import { ROW_RANGE, withoutPrefix } from './keys.ts';
 import { checkValue, VALUE_HEADER_BYTES, valueChecksum } from './value.ts';
 
 export type StoredRow = readonly [key: string, value: Uint8Array];
 
-/** The stored value of `keys[i]` is `bytes[offsets[i], offsets[i + 1])`. */
+/** Keys and stored values, each joined. Row `i` is from offset `i` to offset `i + 1`. */
 export interface RowPage {
-  readonly keys: readonly string[];
-  readonly offsets: Uint32Array;
+  readonly keys: string;
+  readonly keyOffsets: Uint32Array;
   readonly bytes: Uint8Array;
+  readonly offsets: Uint32Array;
 }
 
 /** Calls `found` for each row. Throws `StateDamage`. */
@@ -21,7 +22,8 @@ export async function* readRowPages(
   for await (const entries of scanPages(database, { ...ROW_RANGE, ...options })) {
     const bytes = new Uint8Array(entries.reduce((sum, entry) => sum + entry[1].length, 0));
     const offsets = new Uint32Array(entries.length + 1);
-    let end = 0;
+    const keyOffsets = new Uint32Array(entries.length + 1);
+    let [end, keysEnd] = [0, 0];
     const keys = entries.map((entry, at) => {
       const key = withoutPrefix(entry[0]);
       const value = entry[1];
@@ -30,9 +32,11 @@ export async function* readRowPages(
       bytes.set(value, end);
       end += value.length;
       offsets[at + 1] = end;
+      keysEnd += key.length;
+      keyOffsets[at + 1] = keysEnd;
       return key;
     });
-    yield { keys, offsets, bytes };
+    yield { keys: keys.join(''), keyOffsets, bytes, offsets };
   }
 }
 
@@ -42,7 +46,7 @@ export function rowsOf(pages: AsyncGenerator<RowPage, void, undefined>): AsyncIt
   const rows: AsyncIterableIterator<StoredRow> = {
     [Symbol.asyncIterator]: () => rows,
     next() {
-      if (page !== null && at < page.keys.length)
+      if (page !== null && at + 1 < page.offsets.length)
         return Promise.resolve({ done: false, value: rowAt(page, at++) });
       return pages.next().then((next) => {
         if (next.done === true) return next;
@@ -56,6 +60,9 @@ export function rowsOf(pages: AsyncGenerator<RowPage, void, undefined>): AsyncIt
   return rows;
 }
 
-function rowAt({ keys, offsets, bytes }: RowPage, at: number): StoredRow {
-  return [keys[at] ?? '', bytes.subarray((offsets[at] ?? 0) + VALUE_HEADER_BYTES, offsets[at + 1])];
+function rowAt({ keys, keyOffsets, bytes, offsets }: RowPage, at: number): StoredRow {
+  return [
+    keys.slice(keyOffsets[at], keyOffsets[at + 1]),
+    bytes.subarray((offsets[at] ?? 0) + VALUE_HEADER_BYTES, offsets[at + 1]),
+  ];
 }
