@@ -24,7 +24,7 @@ import {
 import { firstAbove } from './sorted.ts';
 
 /**
- * A sorted map from texts to bytes, for millions of small entries. They lie in pages outside the heap, so that they take less than
+ * A sorted map from texts to bytes, for millions of small entries. They lie in pages outside the heap, so that they take about
  * their own size and cost the garbage collector nothing. Keys are in the order of their UTF-8; ascending ones are inserted fastest.
  *
  * Returned values are views, and like iterations they are valid until the next change.
@@ -138,7 +138,7 @@ export class PackedMap {
     let isFound = false;
     for (; at < used; at = entryEnd(bytes, at)) {
       let common = sharedAt(bytes, at);
-      // It has the byte by which the one before is lower.
+      // It shares the byte that makes the entry before it lower than the key, so it is lower too.
       if (common > before) continue;
       this.#after = common;
       if (common < before) break;

@@ -69,7 +69,7 @@ export class ChatMachine implements ChatView {
   #clusterMs = 0;
   #format = 0;
 
-  /** Only tests set `bounds`: they must be the same on all nodes of a cluster. */
+  /** Only tests set `bounds`: those that affect the state must be the same on all nodes of a cluster. */
   constructor(bounds: TableBounds = {}) {
     this.#tables = createTables(this.#changes, bounds);
     this.files = this.#tables.files;

@@ -1,5 +1,4 @@
 /** All conversations, by id and by member. */
-
 import { PackedMap } from '../../base/packed-map.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import type { ConversationData, GroupData, MemberData } from '../rows/row-codec.ts';

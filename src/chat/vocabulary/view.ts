@@ -85,7 +85,7 @@ export interface ChatView {
   retentionOf(conversation: ConversationId): RetentionData | undefined;
   /** Whether `retain` would change something. */
   isRetentionDue(conversation: ConversationId, defaultMs: number | null, clusterMs: number): boolean;
-  /** Takes time for each conversation and member, and memory for them and for what changes later. */
+  /** Takes time for each group and member, and memory for them and for what changes later. */
   frozen(): FrozenState;
   groupByName(name: string): GroupView | undefined;
   /** The same, without groups that are hidden from the account. */
