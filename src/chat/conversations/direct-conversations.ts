@@ -1,4 +1,4 @@
-/** Direct conversations stay encoded, and only those that commands have used recently are also kept as objects. */
+/** Direct conversations stay encoded, and only those that commands have used recently are also kept as objects. Those are called open. */
 import { assert } from '../../base/assert.ts';
 import { PackedMap } from '../../base/packed-map.ts';
 import { decodeConversation } from '../rows/row-codec.ts';

@@ -2,7 +2,7 @@
 import { type Static, Type } from '@sinclair/typebox';
 import { groupMark, lobbyName } from '../../base/addresses.ts';
 import { CodedError } from '../../base/errors.ts';
-import { lobbyId } from '../../chat/conversations/conversation.ts';
+import { endsOf, lobbyId } from '../../chat/conversations/conversation.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView } from '../../chat/vocabulary/view.ts';
 import { closed } from '../../protocol/operations/schemas.ts';
@@ -35,7 +35,7 @@ export function addressOf(view: View, account: AccountId, given: string): string
       return groupMark + conversation.name;
     case 'direct': {
       const other = conversation.members.find((member) => member !== account) ?? account;
-      const [, first, second] = given.split(':');
+      const [first, second] = endsOf(conversation.id);
       // A deleted account has no address. In a conversation with oneself both ids are equal.
       if (other === account && first !== second) throw new CodedError('UNKNOWN_USER');
       return view.accountById(other)?.name ?? given;

@@ -4,7 +4,7 @@ import { groupMark, groupNameIn, lobbyName } from '../../base/addresses.ts';
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { firstAbove } from '../../base/sorted.ts';
-import { lobbyId } from '../../chat/conversations/conversation.ts';
+import { endsOf, lobbyId } from '../../chat/conversations/conversation.ts';
 import { foldName } from '../../chat/names/names.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView, GroupView } from '../../chat/vocabulary/view.ts';
@@ -153,7 +153,7 @@ export class ConversationReads {
 export function isWithDeleted(conversation: ConversationView, account: AccountId): boolean {
   if (conversation.kind !== 'direct' || conversation.members.some((member) => member !== account))
     return false;
-  const [, first, second] = conversation.id.split(':');
+  const [first, second] = endsOf(conversation.id);
   // A conversation with oneself has one member, too.
   return first !== second;
 }
