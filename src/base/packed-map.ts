@@ -95,13 +95,18 @@ export class PackedMap {
     }
   }
 
-  /** Number of keys from `from` up to, but without, `below`. Reads two pages. */
-  count(from: string, below: string): number {
-    const [first, before] = this.#rankOf(from);
-    const [last, within] = this.#rankOf(below);
-    let count = within - before;
-    for (let number = first; number < last; number++) count += this.#pages[number]?.count ?? 0;
-    return count;
+  /** Total length of the values whose keys are from `from` up to, but without, `below`. */
+  valueBytes(from: string, below: string): number {
+    this.#find(binaryOf(below));
+    const [lastPage, end] = [this.#page, this.#at];
+    this.#find(binaryOf(from));
+    let total = 0;
+    for (let [number, at] = [this.#page, this.#at]; number <= lastPage; [number, at] = [number + 1, 0]) {
+      const page = this.#pages[number];
+      for (; page !== undefined && at < (number < lastPage ? page.used : end); at = entryEnd(page.bytes, at))
+        total += entryEnd(page.bytes, at) - fieldStart(page.bytes, valueField(page.bytes, at));
+    }
+    return total;
   }
 
   /** Later changes of either map do not affect the other. A page is copied only when it changes. */
@@ -117,14 +122,6 @@ export class PackedMap {
       isShared: true,
     }));
     return copy;
-  }
-
-  #rankOf(key: string): readonly [page: number, entries: number] {
-    this.#find(binaryOf(key));
-    const page = this.#pages[this.#page];
-    let entries = 0;
-    for (let at = 0; page !== undefined && at < this.#at; at = entryEnd(page.bytes, at)) entries++;
-    return [this.#page, entries];
   }
 
   /** Moves the position to the key. Returns its page if the key is there. */
@@ -160,8 +157,9 @@ export class PackedMap {
     const last = this.#sought;
     const next = this.#pages[this.#page + 1];
     this.#sought = key;
-    if (last !== null && key >= last && (next === undefined || key < next.from)) {
-      this.#before = commonLength(last, key, this.#before);
+    const common = last === null ? -1 : commonIfAscending(last, key);
+    if (common >= 0 && (next === undefined || key < next.from)) {
+      this.#before = Math.min(common, this.#before);
     } else {
       this.#page = Math.max(0, firstAbove(this.#pages, ({ from }) => from > key) - 1);
       this.#at = 0;
@@ -207,8 +205,12 @@ export class PackedMap {
   }
 }
 
-function commonLength(one: Binary, other: Binary, most: number): number {
-  let length = 0;
-  while (length < most && one.charCodeAt(length) === other.charCodeAt(length)) length++;
-  return length;
+/** Length of the common beginning, or -1 if `key` is below `last`. The operator `<` is several times slower for parts of longer texts. */
+function commonIfAscending(last: Binary, key: Binary): number {
+  const most = Math.min(last.length, key.length);
+  for (let at = 0; at < most; at++) {
+    const difference = key.charCodeAt(at) - last.charCodeAt(at);
+    if (difference !== 0) return difference > 0 ? at : -1;
+  }
+  return most === last.length ? most : -1;
 }

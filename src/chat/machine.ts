@@ -187,14 +187,11 @@ export class ChatMachine implements ChatView {
   }
 
   resetByHash(codeHash: string): PasswordReset | undefined {
-    for (const reset of this.#tables.resets.values()) {
-      if (reset.codeHash === codeHash && reset.untilMs > this.#clusterMs) return reset;
-    }
-    return undefined;
+    return this.#tables.resets.withHash(codeHash).find(({ untilMs }) => untilMs > this.#clusterMs);
   }
 
   hasReset(account: AccountId): boolean {
-    return (this.#tables.resets.get(account)?.untilMs ?? 0) > this.#clusterMs;
+    return (this.#tables.resets.of(account)?.untilMs ?? 0) > this.#clusterMs;
   }
 
   actions(): readonly ActionRecord[] {

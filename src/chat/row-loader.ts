@@ -4,6 +4,7 @@ import { PackedMap } from '../base/packed-map.ts';
 import { AccountKeys } from './accounts/accounts.ts';
 import { devicesRow, profileRow } from './accounts/profiles.ts';
 import { pushCursorRow, pushSubscriptionRow } from './accounts/push-subscriptions.ts';
+import { ResetKeys } from './accounts/resets.ts';
 import { lobbyId, storedConversation } from './conversations/conversation.ts';
 import { ConversationKeys } from './conversations/conversations.ts';
 import { importTicketRow, originRow } from './conversations/imports.ts';
@@ -35,7 +36,6 @@ import {
 } from './rows/conversation-rows.ts';
 import { fileReferenceRow, uploadLeaseRow } from './rows/file-rows.ts';
 import {
-  type ConversationData,
   decodeCounter,
   decodeGroup,
   decodeMembership,
@@ -43,9 +43,8 @@ import {
   decodeSession,
   rowPrefix,
 } from './rows/row-codec.ts';
+import type { RowType } from './rows/table.ts';
 import { keyedAnswerRow } from './sessions/keyed-answers.ts';
-import type { Thread } from './vocabulary/thread-types.ts';
-import type { Account } from './vocabulary/types.ts';
 
 const kinds = {
   groups: { prefix: rowPrefix.group, decode: decodeGroup },
@@ -72,7 +71,6 @@ const kinds = {
   pushCursors: pushCursorRow,
   lastLogins: lastLoginRow,
   disabled: disabledRow,
-  resets: resetRow,
   lastSeen: lastSeenRow,
   identities: identityRow,
   importTickets: importTicketRow,
@@ -83,6 +81,7 @@ const kinds = {
 /** These stay encoded. */
 const packedKinds = {
   accounts: accountRow,
+  resets: resetRow,
   conversations: { prefix: rowPrefix.conversation, decode: storedConversation },
   amendmentHeads: amendmentHeadRow,
   amendedMessages: amendedMessageRow,
@@ -98,6 +97,7 @@ export type DecodedRows = {
   readonly [Name in Kind]: NonNullable<ReturnType<(typeof kinds)[Name]['decode']>>[];
 } & Readonly<Record<keyof typeof packedKinds, PackedMap>> & {
     readonly accountKeys: AccountKeys;
+    readonly resetKeys: ResetKeys;
     readonly conversationKeys: ConversationKeys;
     readonly threadKeys: ThreadKeys;
   };
@@ -105,48 +105,83 @@ export type DecodedRows = {
 /** The rows of one kind that were read so far. */
 interface Collected {
   readonly name: string;
-  readonly decode: (id: string, value: Uint8Array) => unknown;
+  readonly type: Pick<RowType<string, unknown>, 'decode' | 'isValid'>;
   readonly rows: unknown[] | PackedMap;
+  /** Builds indexes of packed rows. */
+  readonly keys: Keys | undefined;
 }
 
+interface Keys {
+  add(row: unknown): void;
+}
+
+const noValue = new Uint8Array(0);
+
 export class RowLoader {
-  readonly #byPrefix = new Map<string, Collected>(
-    Object.entries({ ...kinds, ...packedKinds }).map(([name, { prefix, decode }]) => [
-      prefix,
-      { name, decode, rows: name in packedKinds ? new PackedMap() : [] },
-    ]),
-  );
-  readonly #accountKeys = new AccountKeys();
-  readonly #conversationKeys = new ConversationKeys();
-  readonly #threadKeys = new ThreadKeys();
+  readonly #keys = {
+    accountKeys: new AccountKeys(),
+    resetKeys: new ResetKeys(),
+    conversationKeys: new ConversationKeys(),
+    threadKeys: new ThreadKeys(),
+  };
+  readonly #byPrefix = new Map<string, Collected>();
+  /** Ids of the first amended message of each conversation. */
+  readonly #firstAmended = new PackedMap();
+  /** Beginning of the keys of the last one. */
+  #amendedPrefix: string | null = null;
+
+  constructor() {
+    const keys: Readonly<Record<string, Keys>> = {
+      [rowPrefix.account]: this.#keys.accountKeys,
+      [rowPrefix.reset]: this.#keys.resetKeys,
+      [rowPrefix.conversation]: this.#keys.conversationKeys,
+      [rowPrefix.thread]: this.#keys.threadKeys,
+    };
+    for (const [name, type] of Object.entries({ ...kinds, ...packedKinds })) {
+      const rows = name in packedKinds ? new PackedMap() : [];
+      this.#byPrefix.set(type.prefix, { name, type, rows, keys: keys[type.prefix] });
+    }
+  }
 
   /** Throws `CodedError` DATA_DAMAGED naming a row that cannot be decoded. */
   add(key: string, value: Uint8Array): void {
     const [prefix, id] = [key.slice(0, 2), key.slice(2)];
     const kind = this.#byPrefix.get(prefix);
-    const row = kind?.decode(id, value) ?? null;
-    if (kind === undefined || row === null) {
+    if (kind === undefined || !collect(kind, id, value)) {
       throw damaged(key, 'cannot be read: damaged, or of a newer version');
     }
-    if (Array.isArray(kind.rows)) kind.rows.push(row);
-    else kind.rows.set(id, value);
-    if (prefix === rowPrefix.account) this.#accountKeys.add(row as Account);
-    if (prefix === rowPrefix.conversation) this.#conversationKeys.add(row as ConversationData);
-    if (prefix === rowPrefix.thread) this.#threadKeys.add(row as Thread);
+    if (prefix === rowPrefix.amended) this.#noteAmended(id);
   }
 
   /** Throws `CodedError` DATA_DAMAGED naming a row whose parent is missing. */
   finish(): DecodedRows {
     const rows = {
       ...Object.fromEntries(Array.from(this.#byPrefix.values(), ({ name, rows }) => [name, rows])),
-      accountKeys: this.#accountKeys,
-      conversationKeys: this.#conversationKeys,
-      threadKeys: this.#threadKeys,
+      ...this.#keys,
     } as DecodedRows;
     checkGroups(rows);
-    checkAmendments(rows);
+    checkAmendments(this.#firstAmended, rows);
     return rows;
   }
+
+  #noteAmended(id: string): void {
+    if (this.#amendedPrefix !== null && id.startsWith(this.#amendedPrefix)) return;
+    this.#amendedPrefix = id.slice(0, id.lastIndexOf('/') + 1);
+    this.#firstAmended.set(id, noValue);
+  }
+}
+
+/** False if the row cannot be decoded. */
+function collect({ type, rows, keys }: Collected, id: string, value: Uint8Array): boolean {
+  if (!Array.isArray(rows)) {
+    rows.set(id, value);
+    if (keys === undefined && type.isValid !== undefined) return type.isValid(value);
+  }
+  const row = type.decode(id, value);
+  if (row === null) return false;
+  if (Array.isArray(rows)) rows.push(row);
+  keys?.add(row);
+  return true;
 }
 
 function checkGroups({ groups, members }: DecodedRows): void {
@@ -157,8 +192,8 @@ function checkGroups({ groups, members }: DecodedRows): void {
   }
 }
 
-function checkAmendments({ amendedMessages, amendmentHeads }: DecodedRows): void {
-  for (const [id] of amendedMessages.entries()) {
+function checkAmendments(amended: PackedMap, { amendmentHeads }: DecodedRows): void {
+  for (const [id] of amended.entries()) {
     if (amendmentHeads.get(id.slice(0, id.lastIndexOf('/'))) !== undefined) continue;
     throw damaged(rowPrefix.amended + id, 'is of amendments that are missing');
   }

@@ -5,6 +5,7 @@ import { Invitations } from './accounts/invitations.ts';
 import { Leases } from './accounts/leases.ts';
 import { Profiles } from './accounts/profiles.ts';
 import { PushSubscriptions } from './accounts/push-subscriptions.ts';
+import { Resets } from './accounts/resets.ts';
 import { Tokens } from './accounts/tokens.ts';
 import type { Tables } from './commands/context.ts';
 import { Amendments } from './conversations/amendments.ts';
@@ -25,7 +26,6 @@ import {
   identityRow,
   lastLoginRow,
   lastSeenRow,
-  resetRow,
   tombstoneRow,
 } from './rows/account-rows.ts';
 import type { ChangeSet } from './rows/changes.ts';
@@ -52,7 +52,7 @@ export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
     tokens: new Tokens(changes),
     administrators: new Table(changes, administratorRow),
     disabled: new Table(changes, disabledRow),
-    resets: new Table(changes, resetRow),
+    resets: new Resets(changes),
     lastSeen: new Table(changes, lastSeenRow),
     identities: new Table(changes, identityRow),
     actions: new ActionLog(changes),
@@ -86,7 +86,7 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   tables.tokens.restore(rows.tokens);
   tables.administrators.restore(rows.administrators);
   tables.disabled.restore(rows.disabled);
-  tables.resets.restore(rows.resets);
+  tables.resets.restore(rows.resets, rows.resetKeys);
   tables.lastSeen.restore(rows.lastSeen);
   tables.identities.restore(rows.identities);
   tables.actions.restore(rows.actions);

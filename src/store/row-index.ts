@@ -45,6 +45,11 @@ export class RowIndex {
 
   put(key: string, checksum: number): void {
     this.#subtract(key);
+    this.add(key, checksum);
+  }
+
+  /** For a key that is not in the index. */
+  add(key: string, checksum: number): void {
     scratch.writeUInt32LE(checksum);
     this.#checksums.set(key, scratch);
     this.#digest.add(checksum);

@@ -24,7 +24,7 @@ export async function verifyState(database: Database): Promise<VerifiedState> {
   await verifyLinks(database, head);
   const rows = new RowIndex();
   const pages: RowPage[] = [];
-  for await (const page of readRowPages(database, {}, (key, checksum) => rows.put(key, checksum)))
+  for await (const page of readRowPages(database, {}, (key, checksum) => rows.add(key, checksum)))
     pages.push(page);
   if (head !== null && !sameDigest(rows.digest, head.rows)) {
     throw hole(`found ${rows.digest.count} rows instead of ${head.rows.count}`);

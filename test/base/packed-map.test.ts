@@ -46,13 +46,14 @@ t.test('packed map: behaves as a sorted Map, with keys and values of all sizes',
         wrong.push(`entries ${step}`);
       const [from = '', below = ''] = [start, key].sort(inOrder);
       const between = sorted().filter(([one]) => inOrder(one, from) >= 0 && inOrder(one, below) < 0);
-      if (map.count(from, below) !== between.length) wrong.push(`count ${step}`);
+      if (map.valueBytes(from, below) !== between.reduce((sum, [, value]) => sum + value.length, 0))
+        wrong.push(`bytes ${step}`);
     }
     t.strictSame(wrong, [], `seed ${seed}`);
     const copy = map.copy();
     for (const key of model.keys()) map.delete(key);
     t.equal(shown(map.entries()), '');
-    t.equal(map.count('', 'z'), 0);
+    t.equal(map.valueBytes('', 'z'), 0);
     map.set('', new Uint8Array(1));
     t.equal(shown(map.entries()), '=00');
     t.ok(shown(copy.entries()) === shown(sorted()), 'a copy stays as it was');

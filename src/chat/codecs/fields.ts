@@ -8,6 +8,8 @@ export interface Field<Value> {
   write(writer: ByteWriter, value: Value): void;
   /** Throws `MalformedBytes`. */
   read(reader: ByteReader): Value;
+  /** As `read`, but faster, since it builds no value. */
+  skip?(reader: ByteReader): void;
   /** The client's input, for the fingerprint of its request. */
   texts(value: Value): readonly string[];
 }
@@ -128,6 +130,9 @@ export function record<Of extends Fields>(fields: Of): Field<DataOf<Of>> {
       }
       return values as DataOf<Of>;
     },
+    skip(reader) {
+      for (const [, field] of all) skipField(field, reader);
+    },
     texts(value) {
       const values = value as Readonly<Record<string, unknown>>;
       return all.flatMap(([name, field]) => field.texts(values[name]));
@@ -147,8 +152,17 @@ export function list<Value>(field: Field<Value>): Field<readonly Value[]> {
       // A copy has no spare capacity, which is 16 elements after the first `push`.
       return values.slice();
     },
+    skip(reader) {
+      for (let left = reader.count(); left > 0; left--) skipField(field, reader);
+    },
     texts: (values) => values.map((value) => field.texts(value).join(' ')),
   };
+}
+
+/** Throws `MalformedBytes`. */
+export function skipField(field: Field<unknown>, reader: ByteReader): void {
+  if (field.skip === undefined) field.read(reader);
+  else field.skip(reader);
 }
 
 /** Excludes a value that the gateway adds from the fingerprint, since it may differ between retries. */

@@ -5,6 +5,7 @@ import type { Invitations } from '../accounts/invitations.ts';
 import type { Leases } from '../accounts/leases.ts';
 import type { Profiles } from '../accounts/profiles.ts';
 import type { PushSubscriptions } from '../accounts/push-subscriptions.ts';
+import type { Resets } from '../accounts/resets.ts';
 import type { Tokens } from '../accounts/tokens.ts';
 import type { Amendments } from '../conversations/amendments.ts';
 import type { Conversations } from '../conversations/conversations.ts';
@@ -22,7 +23,6 @@ import type {
   identityRow,
   lastLoginRow,
   lastSeenRow,
-  resetRow,
   tombstoneRow,
 } from '../rows/account-rows.ts';
 import type { RowType, Table } from '../rows/table.ts';
@@ -50,7 +50,7 @@ export interface Tables {
   readonly tokens: Tokens;
   readonly administrators: TableOf<typeof administratorRow>;
   readonly disabled: TableOf<typeof disabledRow>;
-  readonly resets: TableOf<typeof resetRow>;
+  readonly resets: Resets;
   readonly lastSeen: TableOf<typeof lastSeenRow>;
   readonly identities: TableOf<typeof identityRow>;
   readonly actions: ActionLog;

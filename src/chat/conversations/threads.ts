@@ -8,21 +8,32 @@ import type { AccountId, ConversationId, Message } from '../vocabulary/types.ts'
 import { ThreadReplies } from './thread-replies.ts';
 
 const shownAuthors = 5;
+const mostWaiting = 1_024;
 const noValue = new Uint8Array(0);
 
 /** Indexes of the stored threads, by reply and by follower. Collected while their rows are checked. */
 export class ThreadKeys {
-  readonly replies = new ThreadReplies();
+  readonly #replies = new ThreadReplies();
+  /** Of one conversation, and not yet in `#replies`. */
+  #waiting: Thread[] = [];
   readonly #idsByFollower = new Map<AccountId, string[]>();
 
   add(thread: Thread): void {
-    const id = threadId(thread);
-    this.replies.add(thread.conversation, thread.root, thread.replies);
+    if (this.#waiting.length === mostWaiting || this.#waiting[0]?.conversation !== thread.conversation)
+      this.#addWaiting();
+    this.#waiting.push(thread);
+    let id: string | undefined;
     for (const { account } of thread.followers) {
+      id ??= threadId(thread);
       const ids = this.#idsByFollower.get(account);
       if (ids === undefined) this.#idsByFollower.set(account, [id]);
       else ids.push(id);
     }
+  }
+
+  replies(): ThreadReplies {
+    this.#addWaiting();
+    return this.#replies;
   }
 
   /** Inserts the keys in their order, which is several times faster than in the order of the threads. */
@@ -33,6 +44,12 @@ export class ThreadKeys {
         followed.set(followedKey(account, id), noValue);
     }
     return followed;
+  }
+
+  #addWaiting(): void {
+    const [first] = this.#waiting;
+    if (first !== undefined) this.#replies.add(first.conversation, this.#waiting);
+    this.#waiting = [];
   }
 }
 
@@ -83,7 +100,7 @@ export class Threads implements ThreadsView {
       authors: [...new Set([...authors, from])].slice(0, shownAuthors),
       followers,
     });
-    this.#replies.add(conversation, root, [sequence]);
+    this.#replies.add(conversation, [{ root, replies: [sequence] }]);
   }
 
   /** Undefined if the account does not follow the thread. */
@@ -121,7 +138,7 @@ export class Threads implements ThreadsView {
 
   restore(rows: PackedMap, keys: ThreadKeys): void {
     this.#threads.restore(rows);
-    this.#replies = keys.replies;
+    this.#replies = keys.replies();
     this.#followed = keys.followed();
   }
 

@@ -90,9 +90,10 @@ export interface PasswordReset extends OfAccount {
   readonly untilMs: number;
 }
 
-export const resetRow: RowType<AccountId, PasswordReset> = rowType({
+export const resetRow: RowType<string, PasswordReset> = rowType({
   prefix: rowPrefix.reset,
-  ...byAccount,
+  idOf: ({ account }: OfAccount) => String(account),
+  parseId: byAccount.parseId,
   fields: { codeHash: text, untilMs: integer },
 });
 

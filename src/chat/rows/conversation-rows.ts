@@ -79,8 +79,8 @@ export const threadRow: RowType<string, Thread> = rowType({
   prefix: rowPrefix.thread,
   idOf: threadId,
   parseId(id) {
-    const [conversation = '', root] = id.split('/');
-    return { conversation, root: Number(root) };
+    const slash = id.lastIndexOf('/');
+    return { conversation: id.slice(0, slash), root: Number(id.slice(slash + 1)) };
   },
   fields: {
     replies: list(integer),
@@ -121,7 +121,8 @@ const storedHook = rowType(hookLayout);
 const storedBot = rowType({ ...hookLayout, fields: { ...hookLayout.fields, bot: botSettings } });
 
 export const hookRow: RowType<HookId, HookView> = {
-  ...storedHook,
+  prefix: storedHook.prefix,
+  idOf: storedHook.idOf,
   encode: ({ bot, ...hook }) =>
     bot === undefined ? storedHook.encode(hook) : storedBot.encode({ ...hook, bot }),
   decode(id, value) {

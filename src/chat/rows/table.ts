@@ -1,6 +1,6 @@
 /** Tables of plain data. A row type declares the fields of its rows; their bytes follow from that. */
 import { ByteWriter, MalformedBytes, readAll } from '../codecs/bytes.ts';
-import { type DataOf, type Fields, record } from '../codecs/fields.ts';
+import { type DataOf, type Fields, record, skipField } from '../codecs/fields.ts';
 import type { ChangeSet, Row } from './changes.ts';
 
 export interface RowType<Id extends string | number, Data> {
@@ -9,6 +9,8 @@ export interface RowType<Id extends string | number, Data> {
   encode(data: Data): Uint8Array;
   /** `id`: the key without its prefix. Null when the row is damaged or of a newer version. */
   decode(id: string, value: Uint8Array): Data | null;
+  /** Whether `decode` accepts the value, but faster. */
+  isValid?(value: Uint8Array): boolean;
 }
 
 interface RowOptions<Id extends string | number, Key, Of extends Fields> {
@@ -44,6 +46,12 @@ export function rowType<Id extends string | number, Key extends object, Of exten
         // With two spreads, V8 gives each row a hidden class of its own.
         return Object.assign({}, parseId(id), fields.read(reader));
       }),
+    isValid: (value) =>
+      readAll(value, (reader) => {
+        if (reader.byte() !== version) return false;
+        skipField(fields, reader);
+        return true;
+      }) === true,
   };
 }
 

@@ -266,6 +266,22 @@ t.test('amendments: loading reports a row without its conversation as damage', a
   await t.rejects(world.reload(), { code: 'DATA_DAMAGED', message: /e\/g:/ });
 });
 
+t.test('amendments: loading reports a row that is cut, too long or newer as damage', async (t) => {
+  const { world, ann, ofAnn } = team();
+  world.raw(react(ofAnn, '👍'), ann);
+  world.store();
+  const key = `e/${ofAnn.conversation}/${ofAnn.sequence}`;
+  const value = world.rows.get(key) ?? new Uint8Array(0);
+  const cut = Array.from(value, (_, length) => value.slice(0, length));
+  const noText = value.map((byte) => (byte === 0xf0 ? 0xff : byte));
+  for (const bad of [...cut, noText, Uint8Array.of(...value, 0), Uint8Array.of(9, ...value.slice(1))]) {
+    world.rows.set(key, bad);
+    await t.rejects(world.reload(), { code: 'DATA_DAMAGED', message: key });
+  }
+  world.rows.set(key, value);
+  await t.resolves(world.reload());
+});
+
 t.test('amendments: commands survive encoding and decoding and require data format 2', (t) => {
   const { ofAnn } = team();
   const commands: readonly Command[] = [

@@ -22,7 +22,7 @@ export const resetPassword = command({
     const { actor, entry, tables } = context;
     if (actor !== null) return reject('ALREADY_LOGGED_IN');
     if (passwordHash.length > limits.passwordHashChars) return reject('BAD_REQUEST');
-    const reset = tables.resets.get(id);
+    const reset = tables.resets.of(id);
     const account = tables.accounts.byId(id);
     const isValid = reset !== undefined && reset.codeHash === codeHash && reset.untilMs > entry.clusterMs;
     if (!isValid || account === undefined) return reject('CODE_INVALID');
