@@ -33,3 +33,6 @@ export const noChanges: Changes = {
   dropStreams: [],
   trims: [],
 };
+
+/** All rows in key order, in pages: a start reads hundreds of thousands, and waiting for each one is slow. */
+export type StoredRows = AsyncIterable<Iterable<readonly [key: string, value: Uint8Array]>>;

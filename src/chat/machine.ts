@@ -3,7 +3,7 @@
  * Implements the replication layer's state machine port structurally.
  */
 
-import type { Changes } from '../base/changes.ts';
+import type { Changes, StoredRows } from '../base/changes.ts';
 import { fingerprintRow } from './codecs/fingerprint.ts';
 import { removeAccount } from './commands/accounts/delete-account.ts';
 import { EntryContext, type Tables } from './commands/context.ts';
@@ -113,11 +113,11 @@ export class ChatMachine implements ChatView {
   }
 
   /** Rejects with `CodedError` DATA_DAMAGED naming a row that cannot be read, and leaves the state empty. */
-  async load(stored: AsyncIterable<readonly [key: string, value: Uint8Array]>, clusterMs = 0): Promise<void> {
+  async load(stored: StoredRows, clusterMs = 0): Promise<void> {
     this.#clear();
     this.#clusterMs = clusterMs;
     const loader = new RowLoader();
-    for await (const [key, value] of stored) loader.add(key, value);
+    for await (const page of stored) for (const [key, value] of page) loader.add(key, value);
     restoreTables(this.#tables, loader.finish());
   }
 

@@ -1,9 +1,7 @@
-/** Reads all rows, verified, in pages. A start reads hundreds of thousands, so a waiting row is no object, nor a step of a generator. */
+/** Reads all rows, verified, in pages. A start reads hundreds of thousands, so a waiting row is no object. */
 import { type Database, type Scan, scanPages } from './database.ts';
 import { ROW_RANGE, withoutPrefix } from './keys.ts';
 import { checkValue, VALUE_HEADER_BYTES, valueChecksum } from './value.ts';
-
-export type StoredRow = readonly [key: string, value: Uint8Array];
 
 /** Keys and stored values, each joined. Row `i` is from offset `i` to offset `i + 1`. */
 export interface RowPage {
@@ -40,29 +38,16 @@ export async function* readRowPages(
   }
 }
 
-export function rowsOf(pages: AsyncGenerator<RowPage, void, undefined>): AsyncIterableIterator<StoredRow> {
-  let page: RowPage | null = null;
-  let at = 0;
-  const rows: AsyncIterableIterator<StoredRow> = {
-    [Symbol.asyncIterator]: () => rows,
-    next() {
-      if (page !== null && at + 1 < page.offsets.length)
-        return Promise.resolve({ done: false, value: rowAt(page, at++) });
-      return pages.next().then((next) => {
-        if (next.done === true) return next;
-        page = next.value;
-        at = 0;
-        return rows.next();
-      });
-    },
-    return: () => pages.return().then(() => ({ done: true, value: undefined })),
-  };
-  return rows;
-}
-
-function rowAt({ keys, keyOffsets, bytes, offsets }: RowPage, at: number): StoredRow {
-  return [
-    keys.slice(keyOffsets[at], keyOffsets[at + 1]),
-    bytes.subarray((offsets[at] ?? 0) + VALUE_HEADER_BYTES, offsets[at + 1]),
-  ];
+export function* rowsOf({
+  keys,
+  keyOffsets,
+  bytes,
+  offsets,
+}: RowPage): Generator<readonly [key: string, value: Uint8Array]> {
+  for (let at = 0; at + 1 < offsets.length; at++) {
+    yield [
+      keys.slice(keyOffsets[at], keyOffsets[at + 1]),
+      bytes.subarray((offsets[at] ?? 0) + VALUE_HEADER_BYTES, offsets[at + 1]),
+    ];
+  }
 }

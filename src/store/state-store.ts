@@ -1,4 +1,4 @@
-import type { Changes } from '../base/changes.ts';
+import type { Changes, StoredRows } from '../base/changes.ts';
 import type { CodedError } from '../base/errors.ts';
 import type { StateDamage } from './damage.ts';
 
@@ -33,7 +33,7 @@ export interface StateStore {
   /** Resolves when all staged changes are durable. Rejects if the write fails. */
   flush(): Promise<void>;
   /** Returns all rows in key order, as of the newest batch. */
-  rows(): AsyncIterable<readonly [key: string, value: Uint8Array]>;
+  rows(): StoredRows;
   /** Returns the records with from ≤ sequence ≤ to, ascending: the first `limit` ones, or the last with `fromEnd`. */
   readStream(
     stream: string,

@@ -1,5 +1,5 @@
 import { assert } from '../base/assert.ts';
-import type { Changes } from '../base/changes.ts';
+import type { Changes, StoredRows } from '../base/changes.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Disk } from '../base/disk.ts';
 import { CodedError } from '../base/errors.ts';
@@ -28,7 +28,7 @@ import {
   writePointer,
 } from './pointer.ts';
 import { RecordBuffers } from './record-list.ts';
-import { type RowPage, rowsOf, type StoredRow } from './row-pages.ts';
+import { rowsOf } from './row-pages.ts';
 import { Scrub } from './scrub.ts';
 import { readThrough } from './staged-reader.ts';
 import { confirmOpened, verifySeal, writeSeal } from './state-seal.ts';
@@ -158,14 +158,10 @@ class LevelState implements StateStore {
     await written;
   }
 
-  rows(): AsyncIterable<StoredRow> {
-    return rowsOf(this.#rowPages());
-  }
-
-  async *#rowPages(): AsyncGenerator<RowPage, void, undefined> {
+  async *rows(): StoredRows {
     await this.flush();
     try {
-      yield* this.#generation.rowPages();
+      for await (const page of this.#generation.rowPages()) yield rowsOf(page);
     } catch (error) {
       throw this.#reportReadError(error);
     }

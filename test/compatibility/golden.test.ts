@@ -42,7 +42,7 @@ for (const format of Object.keys(releases).map(Number)) {
     const rows = Object.entries(golden.rows).sort(([a], [b]) => (a < b ? -1 : 1));
     await machine.load(
       (async function* () {
-        for (const [key, value] of rows) yield [key, Buffer.from(value, 'hex')] as const;
+        yield rows.map(([key, value]) => [key, Buffer.from(value, 'hex')] as const);
       })(),
       0,
     );

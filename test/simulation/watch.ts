@@ -2,7 +2,7 @@
  * Observes the nodes while they run: wraps the engine, the log, the state and the state machine of each node, changes nothing, and passes
  * what it sees to the checkers. The first violation ends the run.
  */
-import type { Changes } from '../../src/base/changes.ts';
+import type { Changes, StoredRows } from '../../src/base/changes.ts';
 import { ChatMachine } from '../../src/chat/machine.ts';
 import type { SessionBounds } from '../../src/chat/sessions/sessions.ts';
 import type { ChatEvent, Result } from '../../src/chat/vocabulary/types.ts';
@@ -269,12 +269,10 @@ function answerHash(
   );
 }
 
-async function* recordRows(
-  rows: AsyncIterable<readonly [key: string, value: Uint8Array]>,
-  seen: Map<string, number>,
-): AsyncGenerator<readonly [key: string, value: Uint8Array]> {
-  for await (const row of rows) {
-    seen.set(row[0], hashBytes(row[1]));
-    yield row;
+async function* recordRows(rows: StoredRows, seen: Map<string, number>): StoredRows {
+  for await (const page of rows) {
+    const copy = [...page];
+    for (const [key, value] of copy) seen.set(key, hashBytes(value));
+    yield copy;
   }
 }

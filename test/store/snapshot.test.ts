@@ -137,7 +137,8 @@ function conformance(kind: BackendKind): void {
     const frames = await framesOf(source);
     const backend = kind.make(t);
     const store = await filled(backend);
-    store.stage(mark(3.5), changes({ a: 'older' }));
+    const several = Object.fromEntries(Array.from({ length: 2_500 }, (_, n) => [`z${1_000 + n}`, 'pages']));
+    store.stage(mark(3.5), changes({ a: 'older', ...several }));
     const rows = store.rows()[Symbol.asyncIterator]();
     const first = await rows.next();
     const { chunks } = await store.exportSnapshot();
@@ -148,9 +149,9 @@ function conformance(kind: BackendKind): void {
     later.stage(mark(8), changes({ a: 'newer' }));
     await install(store, await framesOf(later));
     t.strictSame(await rowsOf(store), ['a=newer']);
-    t.strictSame(first.value?.[0], 'a');
-    t.equal((await rows.next()).value?.[0], 'b', 'the iterator continues with the old state');
-    await rows.return?.();
+    const keys = Array.from(first.value, ([key]) => key);
+    for await (const page of { [Symbol.asyncIterator]: () => rows }) for (const [key] of page) keys.push(key);
+    t.strictSame([keys[0], keys.at(-1)], ['a', 'z3499'], 'the iterator continues with the old state');
     const copied: Uint8Array[] = [];
     for await (const frame of chunks) copied.push(frame);
     await install(other, copied);

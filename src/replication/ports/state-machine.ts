@@ -1,4 +1,4 @@
-import type { Changes } from '../../base/changes.ts';
+import type { Changes, StoredRows } from '../../base/changes.ts';
 
 /** Timestamps of an entry, set by the leader that appended it. */
 export interface EntryTime {
@@ -28,5 +28,5 @@ export interface StateMachine<Result, Event> {
   /** Returns the changes since the last call, which are stored together with the applied index. */
   takeChanges(): Changes;
   /** Replaces the state by stored rows, given in key order. `clusterMs`: cluster time of the last applied entry. */
-  load(rows: AsyncIterable<readonly [key: string, value: Uint8Array]>, clusterMs: number): Promise<void>;
+  load(rows: StoredRows, clusterMs: number): Promise<void>;
 }

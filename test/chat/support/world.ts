@@ -1,3 +1,4 @@
+import type { StoredRows } from '../../../src/base/changes.ts';
 import { decodeMessage } from '../../../src/chat/codecs/message-codec.ts';
 import { encodeProposal, type Proposal } from '../../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
@@ -108,10 +109,8 @@ export class World {
   }
 }
 
-export async function* inKeyOrder(
-  rows: ReadonlyMap<string, Uint8Array>,
-): AsyncGenerator<readonly [string, Uint8Array]> {
-  for (const row of [...rows].sort(([a], [b]) => (a < b ? -1 : 1))) yield row;
+export async function* inKeyOrder(rows: ReadonlyMap<string, Uint8Array>): StoredRows {
+  yield [...rows].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 /** A text message that is no reply and requests no receipt. */

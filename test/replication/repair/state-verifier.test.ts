@@ -27,7 +27,8 @@ async function passComparison(cluster: TestCluster, text: string): Promise<void>
 
 async function storedRows(node: TestNode): Promise<readonly string[]> {
   const rows: string[] = [];
-  for await (const [, value] of node.store.rows()) rows.push(JSON.parse(Buffer.from(value).toString()).text);
+  for await (const page of node.store.rows())
+    for (const [, value] of page) rows.push(JSON.parse(Buffer.from(value).toString()).text);
   return rows;
 }
 

@@ -1,3 +1,4 @@
+import type { StoredRows } from '../../../src/base/changes.ts';
 import { type Changes, noChanges, type StreamAppend } from '../../../src/base/changes.ts';
 import type {
   Applied,
@@ -39,15 +40,17 @@ export class ToyMachine implements StateMachine<ToyResult, string> {
     return changes;
   }
 
-  async load(rows: AsyncIterable<readonly [key: string, value: Uint8Array]>): Promise<void> {
+  async load(rows: StoredRows): Promise<void> {
     this.texts.length = 0;
     this.times.length = 0;
     this.#puts = new Map();
     this.#appends = [];
-    for await (const [, value] of rows) {
-      const { text, time } = JSON.parse(Buffer.from(value).toString());
-      this.texts.push(text);
-      this.times.push(time);
+    for await (const page of rows) {
+      for (const [, value] of page) {
+        const { text, time } = JSON.parse(Buffer.from(value).toString());
+        this.texts.push(text);
+        this.times.push(time);
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 /** Mutants of the replicated state, its clients and its readers. */
 
+import type { StoredRows } from '../../../src/base/changes.ts';
 import { decodeProposal, encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import type { ChatEvent, Result } from '../../../src/chat/vocabulary/types.ts';
 import { Cursors } from '../../../src/delivery/cursors.ts';
@@ -10,14 +11,12 @@ import type { Machine } from '../machine.ts';
 import { unchangedWiring } from '../wiring.ts';
 import { type Mutant, replaceMethod, wired } from './mutant.ts';
 
-type Rows = AsyncIterable<readonly [key: string, value: Uint8Array]>;
-
 /** Returns the machine with changed input: entries or loaded rows. */
 function withChanges(
   machine: StateMachine<Result, ChatEvent>,
   changes: {
     readonly entry?: (entry: CommittedCommand) => CommittedCommand;
-    readonly rows?: (rows: Rows) => Rows;
+    readonly rows?: (rows: StoredRows) => StoredRows;
   },
 ): StateMachine<Result, ChatEvent> {
   const { entry = (same) => same, rows = (same) => same } = changes;
@@ -67,8 +66,8 @@ const readWithoutQuorum: Mutant = {
   }),
 };
 
-async function* without(prefix: string, rows: Rows): Rows {
-  for await (const row of rows) if (!row[0].startsWith(prefix)) yield row;
+async function* without(prefix: string, rows: StoredRows): StoredRows {
+  for await (const page of rows) yield [...page].filter(([key]) => !key.startsWith(prefix));
 }
 
 const noSessionsInSnapshot: Mutant = {

@@ -139,7 +139,8 @@ export function changes(
 
 export async function rowsOf(store: StateStore): Promise<readonly string[]> {
   const rows: string[] = [];
-  for await (const [key, value] of store.rows()) rows.push(`${key}=${new TextDecoder().decode(value)}`);
+  for await (const page of store.rows())
+    for (const [key, value] of page) rows.push(`${key}=${new TextDecoder().decode(value)}`);
   return rows;
 }
 
