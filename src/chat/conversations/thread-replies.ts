@@ -4,8 +4,8 @@ import type { ConversationId } from '../vocabulary/types.ts';
 
 /** Sequences in a block. One byte tells them apart. */
 const blockSequences = 256;
-/** A reply is its position in the block, then its root, lowest byte first. */
-const replyBytes = 7;
+/** A reply is its position in the block, then its root, lowest byte first. Any safe integer fits. */
+const replyBytes = 8;
 const noReplies = new Uint8Array(0);
 
 // Scratch space: saves a buffer for each block.
@@ -13,7 +13,7 @@ const scratch = new Uint8Array(blockSequences * replyBytes);
 
 /** Which messages are replies in a thread. Derived from the rows of the threads. */
 export class ThreadReplies {
-  /** The replies of each block, unordered. A start would take most of a second to insert a million one by one. */
+  /** The replies of each block, unordered. A start inserts blocks several times faster than single replies. */
   readonly #blocks = new PackedMap();
 
   rootOf(conversation: ConversationId, sequence: number): number | undefined {
@@ -25,6 +25,7 @@ export class ThreadReplies {
     return root;
   }
 
+  /** Visits each later block that has replies. */
   countAfter(conversation: ConversationId, sequence: number): number {
     if (this.#blocks.isEmpty) return 0;
     const block = this.#blockOf(conversation, sequence);

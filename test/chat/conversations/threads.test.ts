@@ -64,3 +64,16 @@ t.test('threads: replies and followers are found, also after retention and a res
     t.strictSame(names(each.followedBy(12)), names(replies.filter(({ from }) => from === 12)));
   }
 });
+
+t.test('threads: thousands in one conversation, with large sequences, survive a restart', async (t) => {
+  const [conversation, count, first] = ['g:1', 3_000, 2 ** 53 - 7_000];
+  const roots = Array.from({ length: count }, (_, at) => first + at);
+  const threads = new Threads(new ChangeSet());
+  for (const root of roots) threads.reply(root, { conversation, sequence: root + count, from: 1, sentMs: 1 });
+  for (const each of [threads, restored(threads)]) {
+    t.equal(roots.map((root) => each.rootOf(conversation, root + count)).join(), roots.join());
+    t.equal(each.repliesAfter(conversation, 0), count);
+    each.dropBelow(conversation, first + count - 1);
+    t.equal(each.repliesAfter(conversation, 0), 1);
+  }
+});
