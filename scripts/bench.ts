@@ -275,7 +275,7 @@ function head(about: Readonly<Record<string, string | number | boolean>>): strin
     'cpu s/10k',
     ...(readers > 0 ? ['deliveries/s'] : []),
   ];
-  return [formatFacts(about), '', columns.map((name) => name.padStart(12)).join('')].join('\n');
+  return [formatFacts(about), '', inRow(columns)].join('\n');
 }
 
 function line(row: BenchRow): string {
@@ -290,5 +290,9 @@ function line(row: BenchRow): string {
     row.serverCpuSecondsPer10k ?? '?',
     ...(readers > 0 ? [row.perSecond * readers] : []),
   ];
-  return cells.map((cell) => String(cell).padStart(12)).join('');
+  return inRow(cells);
+}
+
+function inRow(cells: readonly (string | number)[]): string {
+  return cells.map((cell) => String(cell).padStart(12)).join(' ');
 }
