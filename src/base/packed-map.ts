@@ -205,7 +205,7 @@ export class PackedMap {
   }
 }
 
-/** Length of the common beginning, or -1 if `key` is below `last`. The operator `<` is several times slower for parts of longer texts. */
+/** Length of the common prefix, or -1 if `key` is below `last`. */
 function commonIfAscending(last: Binary, key: Binary): number {
   const most = Math.min(last.length, key.length);
   for (let at = 0; at < most; at++) {

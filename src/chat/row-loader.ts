@@ -127,7 +127,7 @@ export class RowLoader {
   readonly #byPrefix = new Map<string, Collected>();
   /** Ids of the first amended message of each conversation. */
   readonly #firstAmended = new PackedMap();
-  /** Beginning of the keys of the last one. */
+  /** `<conversation>/` of the amended message that was read last. */
   #amendedPrefix: string | null = null;
 
   constructor() {

@@ -5,7 +5,7 @@ import type { ChangeSet, Row } from '../rows/changes.ts';
 import { PackedTable } from '../rows/packed-table.ts';
 import type { AccountId } from '../vocabulary/types.ts';
 
-/** So much of a hash is in the index; the rest is compared with the row. */
+/** The index holds only this many characters of a hash; the whole hash is compared with the row. */
 const indexedChars = 6;
 const noValue = new Uint8Array(0);
 

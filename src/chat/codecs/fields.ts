@@ -8,7 +8,7 @@ export interface Field<Value> {
   write(writer: ByteWriter, value: Value): void;
   /** Throws `MalformedBytes`. */
   read(reader: ByteReader): Value;
-  /** As `read`, but faster, since it builds no value. */
+  /** Checks and passes the bytes as `read` does, without building the value. */
   skip?(reader: ByteReader): void;
   /** The client's input, for the fingerprint of its request. */
   texts(value: Value): readonly string[];

@@ -4,7 +4,7 @@ import type { ConversationId } from '../vocabulary/types.ts';
 
 /** Sequences in a block. One byte tells them apart. */
 const blockSequences = 256;
-/** A reply is its position in the block, then its root, lowest byte first. Any safe integer fits. */
+/** One byte for a reply's position in its block, then seven for the sequence of its root, little-endian. Any safe integer fits. */
 const replyBytes = 8;
 const noReplies = new Uint8Array(0);
 
@@ -79,7 +79,7 @@ export class ThreadReplies {
   }
 }
 
-/** Of the sequence's block. A letter for the number of digits puts the keys in the order of the blocks. */
+/** The key of the block that contains the sequence. A letter for the number of digits puts the keys in the order of the blocks. */
 function keyOf(conversation: ConversationId, sequence: number): string {
   const digits = String(Math.floor(sequence / blockSequences));
   return `${conversation}/${String.fromCharCode(64 + digits.length)}${digits}`;

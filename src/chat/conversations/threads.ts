@@ -14,7 +14,7 @@ const noValue = new Uint8Array(0);
 /** Indexes of the stored threads, by reply and by follower. Collected while their rows are checked. */
 export class ThreadKeys {
   readonly #replies = new ThreadReplies();
-  /** Of one conversation, and not yet in `#replies`. */
+  /** Threads of one conversation, whose replies are indexed together. */
   #waiting: Thread[] = [];
   readonly #idsByFollower = new Map<AccountId, string[]>();
 

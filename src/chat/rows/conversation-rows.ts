@@ -120,6 +120,7 @@ const storedHook = rowType(hookLayout);
 /** Longer, so that neither decodes as the other. */
 const storedBot = rowType({ ...hookLayout, fields: { ...hookLayout.fields, bot: botSettings } });
 
+/** Does not take `isValid` from `storedHook`, which would reject the rows of bots. */
 export const hookRow: RowType<HookId, HookView> = {
   prefix: storedHook.prefix,
   idOf: storedHook.idOf,
