@@ -3,6 +3,7 @@ import { createServer as createPlainServer, type Server, type Socket } from 'nod
 import { createServer as createTlsServer, type TlsOptions, type Server as TlsServer } from 'node:tls';
 import type { Material } from '../../tls/material.ts';
 import type { MaterialSource } from '../../tls/transport-security.ts';
+import { awaitClientHello } from './client-hello.ts';
 import type { Counters } from './counters.ts';
 import type { ProxyHeaders } from './proxy-protocol.ts';
 
@@ -82,7 +83,7 @@ export function guardHandshakes(server: TlsServer, tls: MaterialSource<Material>
     };
     unfinished.set(peer, finish);
     socket.on('close', finish);
-    awaitClientHello(socket, (hasArrived) => {
+    awaitClientHello(socket, handshakeMs, (hasArrived) => {
       if (hasArrived) for (const start of starters) start.call(server, socket);
       else fail(socket);
     });
@@ -91,24 +92,6 @@ export function guardHandshakes(server: TlsServer, tls: MaterialSource<Material>
   server.prependListener('secureConnection', (socket) => unfinished.get(peerOf(socket))?.());
   server.on('tlsClientError', (_error, socket) => fail(socket));
   tls.onChange(() => server.setSecureContext(serverOptions(tls)));
-}
-
-/**
- * Node.js sizes a TLS connection's input buffer by its first read: 64 KiB from the network, but only as needed for bytes that the socket
- * has buffered. Starting TLS after they arrive saves memory on every idle connection.
- */
-function awaitClientHello(socket: Socket, done: (hasArrived: boolean) => void): void {
-  const finish = (): void => {
-    clearTimeout(timer);
-    socket.off('readable', finish).off('close', finish);
-    done(socket.readableLength > 0 && !socket.destroyed);
-  };
-  const timer = setTimeout(finish, handshakeMs);
-  socket.on('readable', finish).on('close', finish).on('error', leaveToClose);
-}
-
-function leaveToClose(): void {
-  // `close` follows every error.
 }
 
 function peerOf({ remoteAddress, remotePort }: Socket): string {
