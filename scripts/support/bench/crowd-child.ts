@@ -1,5 +1,6 @@
 /** A process with many clients of the library. Answers each order of `crowd.ts` with a report. */
 import '../../../src/cli/program/require-node.ts';
+import tls from 'node:tls';
 import { type Client, connect, type ServerAddress } from '../../../src/client/index.ts';
 import { trustKeys } from '../../../src/tls/trust.ts';
 import type { Person } from './population.ts';
@@ -29,6 +30,9 @@ export interface CrowdReport {
 /** Clients that connect at the same time. */
 const waveClients = 25;
 const writeMs = 1_000;
+
+// The clients stand in for browsers, whose choice of key exchange does not depend on the machine's OpenSSL configuration.
+tls.DEFAULT_ECDH_CURVE = 'X25519';
 
 const clients: Client[] = [];
 const writers = new Map<string, Client>();
