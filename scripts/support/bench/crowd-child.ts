@@ -34,7 +34,8 @@ const writeMs = 1_000;
 // The clients stand in for browsers, whose choice of key exchange does not depend on the machine's OpenSSL configuration.
 tls.DEFAULT_ECDH_CURVE = 'X25519';
 
-const clients: Client[] = [];
+/** The node of each client, or 0. Asking all clients for each report would take CPU time from their return. */
+const nodes: number[] = [];
 const writers = new Map<string, Client>();
 const counts = { sent: 0, receipts: 0, deliveries: 0 };
 const latenciesMs: number[] = [];
@@ -46,7 +47,7 @@ process.on('message', async (order: CrowdOrder) => {
   if (order.kind === 'write') write(order.bytes, order.rampMs);
   if (order.kind === 'rest') clearInterval(writing);
   const byNode: Record<number, number> = {};
-  for (const { node } of clients) byNode[node ?? 0] = (byNode[node ?? 0] ?? 0) + 1;
+  for (const node of nodes) byNode[node] = (byNode[node] ?? 0) + 1;
   process.send?.({ ...counts, byNode, latenciesMs: latenciesMs.splice(0) } satisfies CrowdReport);
 });
 
@@ -59,7 +60,10 @@ async function connectAll({ node, publicKey, people }: CrowdOrder & { kind: 'con
         counts.deliveries++;
         latenciesMs.push(Math.round(performance.now() - Number.parseFloat(text)));
       });
-      clients.push(client);
+      const at = nodes.push(0) - 1;
+      client.onStatus(() => {
+        nodes[at] = client.node ?? 0;
+      });
       writers.set(group, client);
       return new Promise((resolve) => client.onStatus(({ kind }) => kind === 'resumed' && resolve(null)));
     });
