@@ -22,7 +22,7 @@ import { adminCommand, programCommand } from './base/package-files.ts';
 import { seededRandom } from './base/prng.ts';
 import { systemClock } from './base/system-clock.ts';
 import { isPlainText } from './base/transport-config.ts';
-import { collectStartupGarbage, keepCompiledCode, steerHeapGrowth } from './base/v8-settings.ts';
+import { collectStartupGarbage, HeapGrowth, keepCompiledCode } from './base/v8-settings.ts';
 import { ChatMachine } from './chat/machine.ts';
 import type { ChatEvent, Result } from './chat/vocabulary/types.ts';
 import { readConfig } from './cli/cluster/nodes.ts';
@@ -121,7 +121,11 @@ async function main(args: Arguments): Promise<number> {
   if (!(await waitForDiskSpace(diskSpace))) return 0;
   const node = await createNode({ config, self, peerListen, root, disk, security, key, logger });
   await start(node);
-  steerHeapGrowth(clock);
+  const heapGrowth = new HeapGrowth(clock);
+  node.handle.bus.onPeer((_peer, isUp) => {
+    // The clients of a lost node come here.
+    if (!isUp && node.gateway.isCrowded) heapGrowth.expectSurge();
+  });
   keepCompiledCode();
   const reason = await Promise.race([stopRequested(), node.removed]);
   const removed = typeof reason !== 'string';

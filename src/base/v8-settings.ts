@@ -1,6 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { Clock } from './clock.ts';
+import type { Clock, Timer } from './clock.ts';
 import { MIB } from './limits.ts';
 
 const softLimitBytes = 128 * MIB;
@@ -13,13 +13,33 @@ const largeHeapBytes = 80 * MIB;
  * multiple of the heap, and new buffers count towards it: a small heap is collected often under load, and a large one grows to four times its
  * size. V8 reads the flag anew after each collection.
  */
-export function steerHeapGrowth(clock: Clock): void {
-  const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
-  const percent = Math.round(100 * ((softLimitBytes - bufferBytes) / heapBytes - 1));
-  setFlagsFromString(
-    `--heap-growing-percent=${Math.min(growthPercent.max, Math.max(growthPercent.min, percent))}`,
-  );
-  clock.after(checkMs, () => steerHeapGrowth(clock), checkMs);
+export class HeapGrowth {
+  readonly #clock: Clock;
+  readonly #setFlag: (flag: string) => void;
+  #timer: Timer | null = null;
+
+  constructor(clock: Clock, setFlag = setFlagsFromString) {
+    this.#clock = clock;
+    this.#setFlag = setFlag;
+    this.#steer();
+  }
+
+  /** Many lasting objects are about to be created, so full collections would free little. Allows the most growth until the next check. */
+  expectSurge(): void {
+    this.#allow(growthPercent.max);
+  }
+
+  #steer(): void {
+    const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
+    const percent = Math.round(100 * ((softLimitBytes - bufferBytes) / heapBytes - 1));
+    this.#allow(Math.min(growthPercent.max, Math.max(growthPercent.min, percent)));
+  }
+
+  #allow(percent: number): void {
+    this.#setFlag(`--heap-growing-percent=${percent}`);
+    this.#timer?.cancel();
+    this.#timer = this.#clock.after(checkMs, () => this.#steer(), checkMs);
+  }
 }
 
 /** V8 would discard code that has not run for a few collections, such as that of an election. */

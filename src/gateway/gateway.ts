@@ -19,6 +19,7 @@ import { Downloads } from './files/downloads.ts';
 import type { GatewayOptions } from './gateway-options.ts';
 import { buildHttp } from './http-port.ts';
 import { LinePorts } from './line-ports.ts';
+import { crowdConnections } from './native/load-notice.ts';
 import { AuditLog } from './operations/audit-log.ts';
 import { ClusterView } from './operations/cluster-view.ts';
 import { Metrics } from './operations/metrics.ts';
@@ -88,6 +89,11 @@ export class Gateway {
       origins: () => this.#origins(),
     });
     this.#http = this.#buildHttp();
+  }
+
+  /** Standby connections count too. */
+  get isCrowded(): boolean {
+    return this.#edge.counters.nativeConnections >= crowdConnections;
   }
 
   /** Whether clients may be connected to that node, as far as this node knows. */
