@@ -153,9 +153,9 @@ async function createNode(options: NodeOptions): Promise<Node> {
   const owner = { cluster: config.cluster, node: self.id, random53 };
   const diskMetrics = new DiskMetrics();
   const { onLogWrite, onBatch } = diskMetrics;
-  const directory = { root, disk, clock, onLogWrite, onBatch };
-  const { identity, log, store, discarded } = await openDataDirectory({ ...owner, ...directory });
   const machine = new ChatMachine();
+  const directory = { root, disk, clock, machine, onLogWrite, onBatch };
+  const { identity, log, store, discarded, isLoaded } = await openDataDirectory({ ...owner, ...directory });
   let onRemoved: (error: CodedError) => void = () => undefined;
   const removed = new Promise<CodedError>((resolve) => {
     onRemoved = resolve;
@@ -184,6 +184,7 @@ async function createNode(options: NodeOptions): Promise<Node> {
     disk,
     diskSpace: config.disk,
     machine,
+    isLoaded,
     transport: withVersions(transport, formats),
     clock,
     random,

@@ -29,6 +29,8 @@ export interface EngineOptions<Result, Event> {
   readonly disk?: Pick<Disk, 'space'>;
   readonly diskSpace?: DiskSpaceLimits;
   readonly machine: StateMachine<Result, Event>;
+  /** The machine already holds the stored state. */
+  readonly isLoaded?: boolean;
   readonly transport: PeerTransport;
   readonly clock: Clock;
   readonly random: Random;

@@ -195,11 +195,11 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   }
 
   async start(): Promise<void> {
-    const { machine, store, transport, identity, cluster, discarded } = this.#options;
+    const { machine, store, transport, identity, cluster, discarded, isLoaded } = this.#options;
     if (identity.removed) throw removedError(this.node);
     if (identity.lost !== null) throw lostError(this.node, identity.lost);
     const found = await recoverCore(this.#options);
-    await machine.load(store.rows(), store.mark?.clusterMs ?? 0);
+    if (isLoaded !== true) await machine.load(store.rows(), store.mark?.clusterMs ?? 0);
     transport.onFrame((from, _lane, frame) => this.#guard(() => this.#inbox.receive(from, frame)));
     transport.onLink((peer, up) => this.#guard(() => this.#inbox.linkChanged(peer, up)));
     transport.onStream((from, request) => this.streams.serve(from, request));

@@ -1,9 +1,8 @@
+import type { StoredRows } from '../base/changes.ts';
 import type { Database } from './database.ts';
 import type { Head } from './head.ts';
-import { noRows, readHead } from './head.ts';
 import type { RowIndex } from './row-index.ts';
-import { checkRows, RunningDigest } from './row-index.ts';
-import { type RowPage, readRowPages } from './row-pages.ts';
+import { readRowPages } from './row-pages.ts';
 import type { TableSums } from './state-seal.ts';
 import type { StreamIndex } from './stream-index.ts';
 import type { VerifiedState } from './verify.ts';
@@ -21,8 +20,6 @@ export class Generation {
   readonly streams: StreamIndex;
   /** Head of the newest written batch. */
   head: Head | null;
-  /** The rows as they were verified at the start, until they are read or changed. */
-  #verifiedPages: RowPage[] | null;
   #readers = 0;
   #retire: (() => void) | null = null;
 
@@ -32,32 +29,15 @@ export class Generation {
     this.database = database;
     this.head = state.head;
     this.rows = state.rows;
-    this.#verifiedPages = state.pages ?? null;
     this.streams = state.streams;
   }
 
-  /** A batch with this head is durable. */
-  written(head: Head): void {
-    this.head = head;
-    this.#verifiedPages = null;
-  }
-
   /** All rows as of the newest batch. Throws `StateDamage`. */
-  async *rowPages(): AsyncGenerator<RowPage, void, undefined> {
-    const verified = this.#verifiedPages;
-    this.#verifiedPages = null;
-    if (verified !== null) {
-      // Frees each page when it is read.
-      for (let page = verified.shift(); page !== undefined; page = verified.shift()) yield page;
-      return;
-    }
+  async *rowPages(): StoredRows {
     const release = this.hold();
     const snapshot = this.database.snapshot();
-    const found = new RunningDigest();
     try {
-      yield* readRowPages(this.database, { snapshot }, (_key, checksum) => found.add(checksum));
-      const head = await readHead(this.database, snapshot);
-      checkRows(found.value, head?.rows ?? noRows);
+      yield* readRowPages(this.database, { snapshot });
     } finally {
       await snapshot.close();
       release();

@@ -28,13 +28,12 @@ import {
   writePointer,
 } from './pointer.ts';
 import { RecordBuffers } from './record-list.ts';
-import { rowsOf } from './row-pages.ts';
 import { Scrub } from './scrub.ts';
 import { readThrough } from './staged-reader.ts';
 import { confirmOpened, verifySeal, writeSeal } from './state-seal.ts';
 import type { AppliedMark, SnapshotInstall, StateStore, StateWatcher, StreamRecord } from './state-store.ts';
 import { dropStream, prepareTrims } from './stream-trim.ts';
-import { verifyState } from './verify.ts';
+import { type RowReader, verifyState } from './verify.ts';
 
 /** Staged changes are written after this delay, or at once when they reach `BATCH_BYTES`. */
 const FLUSH_DELAY_MS = 150;
@@ -49,6 +48,8 @@ export interface StateOptions {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly openLevel?: OpenLevel;
+  /** Gets the rows while they are verified, which saves reading them again. */
+  readonly readRows?: RowReader;
   /** Called after each batch. */
   readonly onBatch?: (batch: { readonly durationMs: number; readonly bytes: number }) => void;
 }
@@ -74,7 +75,7 @@ async function openGeneration(options: StateOptions, { number, made }: Pointer):
   const tables = await verifySeal(options.disk, stateDirectory(number));
   const database = await openDirectory(options, number, !made);
   try {
-    const state = await verifyState(database);
+    const state = await verifyState(database, options.readRows);
     await confirmOpened(options.disk, stateDirectory(number));
     if (!made) {
       await options.disk.syncDirectory('.');
@@ -161,7 +162,7 @@ class LevelState implements StateStore {
   async *rows(): StoredRows {
     await this.flush();
     try {
-      for await (const page of this.#generation.rowPages()) yield rowsOf(page);
+      yield* this.#generation.rowPages();
     } catch (error) {
       throw this.#reportReadError(error);
     }
@@ -310,7 +311,7 @@ class LevelState implements StateStore {
     await writeBatch(generation.database, operations);
     const durationMs = this.#clock.monotonicMs() - startMs;
     this.#options.onBatch?.({ durationMs, bytes: pending.bytes });
-    generation.written(head);
+    generation.head = head;
     if (pending.checkpoint) this.#watcher?.digest(head.mark.index, digest);
   }
 

@@ -1,9 +1,12 @@
+import { assert } from '../base/assert.ts';
+import type { StoredRows } from '../base/changes.ts';
 import { StateDamage } from './damage.ts';
 import { type Database, scan, scanPages } from './database.ts';
-import { decodeDigest, decodeLink, type Head, type Link, readHead } from './head.ts';
+import { decodeDigest, decodeLink, type Head, type Link, noRows, readHead } from './head.ts';
 import { LINK_RANGE, STREAM_HEAD_RANGE, STREAMS_KEY, withoutPrefix } from './keys.ts';
 import { RowIndex, sameDigest } from './row-index.ts';
-import { type RowPage, readRowPages } from './row-pages.ts';
+import { readRowPages } from './row-pages.ts';
+import type { AppliedMark } from './state-store.ts';
 import { decodeStreamHead, StreamIndex } from './stream-index.ts';
 import { unwrapValue } from './value.ts';
 
@@ -12,25 +15,30 @@ export interface VerifiedState {
   readonly head: Head | null;
   readonly rows: RowIndex;
   readonly streams: StreamIndex;
-  readonly pages?: RowPage[];
 }
+
+/** Must read all rows, or reject. */
+export type RowReader = (rows: StoredRows, mark: AppliedMark | null) => Promise<void>;
 
 /**
  * Checks that no batch, row or stream head is missing. Does not read chunks. Throws `StateDamage`, with kind `hole` if
  * something is missing.
  */
-export async function verifyState(database: Database): Promise<VerifiedState> {
+export async function verifyState(
+  database: Database,
+  readRows: RowReader = passRows,
+): Promise<VerifiedState> {
   const head = await readHead(database);
   await verifyLinks(database, head);
+  const streams = await verifyStreamHeads(database, head);
   const rows = new RowIndex();
-  const pages: RowPage[] = [];
-  for await (const page of readRowPages(database, {}, (key, checksum) => rows.add(key, checksum)))
-    pages.push(page);
-  if (head !== null && !sameDigest(rows.digest, head.rows)) {
-    throw hole(`found ${rows.digest.count} rows instead of ${head.rows.count}`);
-  }
-  if (head === null && rows.digest.count > 0) throw hole('there are rows without a head');
-  return { head, rows, pages, streams: await verifyStreamHeads(database, head) };
+  await readRows(readRowPages(database, {}, rows), head?.mark ?? null);
+  assert(sameDigest(rows.digest, head?.rows ?? noRows), 'all rows were read');
+  return { head, rows, streams };
+}
+
+async function passRows(rows: StoredRows): Promise<void> {
+  for await (const _page of rows);
 }
 
 async function verifyStreamHeads(database: Database, head: Head | null): Promise<StreamIndex> {

@@ -1,19 +1,23 @@
 import { codedDisk } from '../../base/coded-disk.ts';
 import { CodedError } from '../../base/errors.ts';
 import { adminCommand } from '../../base/package-files.ts';
-import type { StateDamage } from '../../store/damage.ts';
+import { StateDamage } from '../../store/damage.ts';
 import { checkUnlocked, isReplaceable, replaceState } from '../../store/repair.ts';
 import { openState, type StateOptions } from '../../store/state.ts';
 import type { StateStore } from '../../store/state-store.ts';
+import type { RowReader } from '../../store/verify.ts';
 import { LogDamage } from '../../wal/damage.ts';
 import { type LogOptions, openLog } from '../../wal/log.ts';
 import type { LogStart, LogStore, RecoveredLog } from '../../wal/log-store.ts';
 import { decodeDirectory, FOUNDING_INDEX } from '../formats/members.ts';
+import type { StateMachine } from '../ports/state-machine.ts';
 import { type Identity, type IdentityOwner, type LostEntries, loadIdentity, lostError } from './identity.ts';
 
 export const LOG_DIRECTORY = 'wal';
 
-export interface DataDirectoryOptions extends StateOptions, IdentityOwner {
+export interface DataDirectoryOptions extends Omit<StateOptions, 'readRows'>, IdentityOwner {
+  /** Is loaded while the state is verified: see `isLoaded`. */
+  readonly machine?: Pick<StateMachine<unknown, unknown>, 'load'>;
   readonly segmentBytes?: LogOptions['segmentBytes'];
   readonly onLogWrite?: LogOptions['onLogWrite'];
 }
@@ -25,6 +29,8 @@ export interface DataDirectory {
   readonly store: StateStore;
   /** Damage for which the stored state was replaced by an empty one, or null. */
   readonly discarded: StateDamage | null;
+  /** Whether the given machine holds the state. If not, it may hold anything. */
+  readonly isLoaded: boolean;
 }
 
 /** The state of a cluster's only member is damaged, so there is no other copy. */
@@ -57,19 +63,35 @@ async function openStores(
   options: DataDirectoryOptions,
   identity: Identity,
 ): Promise<Omit<DataDirectory, 'identity'>> {
-  let store: StateStore;
+  let state: OpenState;
   try {
-    store = await openState(options);
+    state = await openAndLoad(options);
   } catch (error) {
     if (!isReplaceable(error)) throw error;
     return await openWithoutState(options, identity, error);
   }
   try {
-    return { store, log: await openNodeLog(options, identity, coveredBy(store)), discarded: null };
+    return { ...state, log: await openNodeLog(options, identity, coveredBy(state.store)), discarded: null };
   } catch (error) {
-    await store.close();
+    await state.store.close();
     throw error;
   }
+}
+
+type OpenState = Pick<DataDirectory, 'store' | 'isLoaded'>;
+
+/** A row that the machine refuses is left to the engine, which first checks whether a newer version wrote it. */
+async function openAndLoad({ machine, ...options }: DataDirectoryOptions): Promise<OpenState> {
+  if (machine !== undefined) {
+    try {
+      const readRows: RowReader = (rows, mark) => machine.load(rows, mark?.clusterMs ?? 0);
+      return { store: await openState({ ...options, readRows }), isLoaded: true };
+    } catch (error) {
+      const isRefusedRow = error instanceof CodedError && error.code === 'DATA_DAMAGED';
+      if (!isRefusedRow || error instanceof StateDamage) throw error;
+    }
+  }
+  return { store: await openState(options), isLoaded: false };
 }
 
 async function openWithoutState(
@@ -81,7 +103,7 @@ async function openWithoutState(
   const log = await openNodeLog(options, identity, null);
   try {
     if (isOnlyCopy(log.recovered)) throw new SoleStateDamage(discarded);
-    return { log, store: await replaceState(options), discarded };
+    return { log, store: await replaceState(options), discarded, isLoaded: false };
   } catch (error) {
     await log.close();
     throw error;

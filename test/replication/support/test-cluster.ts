@@ -178,7 +178,9 @@ export class TestCluster {
     const random = seededRandom(1_000 * ++this.#starts + this.#random.below(1_000));
     const { disk } = machine;
     this.#watch(machine);
-    const { identity, store, log, discarded } = await openDataDirectory({
+    const toy = new ToyMachine();
+    const { identity, store, log, discarded, isLoaded } = await openDataDirectory({
+      machine: toy,
       cluster: 'test',
       node: id,
       random53: () => Math.floor(random.fraction() * 2 ** 53),
@@ -188,7 +190,6 @@ export class TestCluster {
       openLevel: (path) => machine.openLevel(path),
       segmentBytes: 65_536,
     });
-    const toy = new ToyMachine();
     const program = this.programs.get(id);
     const transport = new MemoryTransport(
       this.network,
@@ -211,6 +212,7 @@ export class TestCluster {
       log,
       store,
       discarded,
+      isLoaded,
       disk,
       machine: toy,
       transport: program?.convert(versioned) ?? versioned,

@@ -92,7 +92,9 @@ export class InProcessCluster {
     const random = seededRandom(++this.#starts);
     const root = this.rootOf(id);
     const disk = nodeDisk(root);
-    const { identity, log, store, discarded } = await openDataDirectory({
+    const machine = new ChatMachine();
+    const { identity, log, store, discarded, isLoaded } = await openDataDirectory({
+      machine,
       cluster: CLUSTER,
       node: id,
       random53: () => Math.floor(random.fraction() * 2 ** 53),
@@ -103,7 +105,6 @@ export class InProcessCluster {
       segmentBytes: SEGMENT_BYTES,
     });
     const recovered = { ...log.recovered };
-    const machine = new ChatMachine();
     const transport = new MemoryTransport(this.network, { node: id, incarnation: identity.incarnation });
     const fatal: unknown[] = [];
     const nodes = this.#ids.map((node) => ({
@@ -121,6 +122,7 @@ export class InProcessCluster {
       store,
       discarded,
       machine,
+      isLoaded,
       transport,
       clock,
       random,

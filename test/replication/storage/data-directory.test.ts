@@ -1,0 +1,87 @@
+/** A start loads the state machine while it verifies the state. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import t, { type Test } from 'tap';
+import { noChanges, type StoredRows } from '../../../src/base/changes.ts';
+import { CodedError } from '../../../src/base/errors.ts';
+import { systemClock } from '../../../src/base/system-clock.ts';
+import { openDataDirectory } from '../../../src/replication/storage/data-directory.ts';
+import { openLevelOnDisk } from '../../../src/store/database.ts';
+import { nodeDisk } from '../../../src/wal/node-disk.ts';
+
+const keys = Array.from({ length: 2_500 }, (_, at) => `a/${1_000 + at}`);
+
+/** Refuses the row `refused`, as a machine does with one of a newer version. */
+function machineOf(refused = '') {
+  const loaded: { keys: string[]; clusterMs: number }[] = [];
+  const load = async (rows: StoredRows, clusterMs: number): Promise<void> => {
+    const seen: string[] = [];
+    for await (const page of rows) {
+      for (const [key, value] of page) {
+        if (key === refused || Buffer.from(value).toString() !== key)
+          throw new CodedError('DATA_DAMAGED', key);
+        seen.push(key);
+      }
+    }
+    loaded.push({ keys: seen, clusterMs });
+  };
+  return { loaded, load };
+}
+
+async function storedDirectory(t: Test) {
+  const root = await mkdtemp(join(tmpdir(), 'conclave-load-'));
+  t.teardown(() => rm(root, { recursive: true, force: true }));
+  const options = {
+    root,
+    disk: nodeDisk(root),
+    clock: systemClock,
+    cluster: 'c',
+    node: 1,
+    random53: () => 7,
+  };
+  const { store, log } = await openDataDirectory(options);
+  const puts = new Map(keys.map((key) => [key, Buffer.from(key)]));
+  store.stage(
+    { index: 1, term: 1, wallMs: 0, clusterMs: 42, engine: new Uint8Array(0) },
+    { ...noChanges, puts },
+  );
+  await log.close();
+  await store.close();
+  return {
+    async open(machine: ReturnType<typeof machineOf>) {
+      const { store, log, isLoaded, discarded } = await openDataDirectory({ ...options, machine });
+      await log.close();
+      await store.close();
+      return { isLoaded, index: store.mark?.index ?? null, damage: discarded?.kind ?? null };
+    },
+    async loseRow(key: string) {
+      await rm(join(root, 'state-1', 'SEAL'));
+      const database = openLevelOnDisk(join(root, 'state-1'));
+      await database.del(`r!${key}`);
+      await database.close();
+    },
+  };
+}
+
+t.test('the machine gets all rows once, with the time of their entry', async (t) => {
+  const machine = machineOf();
+  t.same(await (await storedDirectory(t)).open(machine), { isLoaded: true, index: 1, damage: null });
+  t.same(machine.loaded, [{ keys, clusterMs: 42 }]);
+});
+
+t.test('a row that the machine refuses keeps the state, and leaves the loading to the engine', async (t) => {
+  const directory = await storedDirectory(t);
+  t.same(await directory.open(machineOf('a/2200')), { isLoaded: false, index: 1, damage: null });
+  t.same(await directory.open(machineOf()), { isLoaded: true, index: 1, damage: null });
+});
+
+for (const refused of ['', 'a/2200']) {
+  t.test(`a lost row discards the state before a load ends; refused: "${refused}"`, async (t) => {
+    const directory = await storedDirectory(t);
+    await directory.loseRow('a/3000');
+    const machine = machineOf(refused);
+    t.same(await directory.open(machine), { isLoaded: false, index: null, damage: 'hole' });
+    t.same(machine.loaded, []);
+  });
+}
