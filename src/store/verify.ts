@@ -1,5 +1,5 @@
-import { assert } from '../base/assert.ts';
 import type { StoredRows } from '../base/changes.ts';
+import { CodedError } from '../base/errors.ts';
 import { StateDamage } from './damage.ts';
 import { type Database, scan, scanPages } from './database.ts';
 import { decodeDigest, decodeLink, type Head, type Link, noRows, readHead } from './head.ts';
@@ -17,7 +17,7 @@ export interface VerifiedState {
   readonly streams: StreamIndex;
 }
 
-/** Must read all rows, or reject. */
+/** Must read all rows, or reject. Anything but a `CodedError` counts as an error of `level`, and so as damage. */
 export type RowReader = (rows: StoredRows, mark: AppliedMark | null) => Promise<void>;
 
 /**
@@ -33,7 +33,8 @@ export async function verifyState(
   const streams = await verifyStreamHeads(database, head);
   const rows = new RowIndex();
   await readRows(readRowPages(database, {}, rows), head?.mark ?? null);
-  assert(sameDigest(rows.digest, head?.rows ?? noRows), 'all rows were read');
+  if (!sameDigest(rows.digest, head?.rows ?? noRows))
+    throw new CodedError('INTERNAL', 'Not all rows were read.');
   return { head, rows, streams };
 }
 

@@ -80,15 +80,21 @@ async function openStores(
 
 type OpenState = Pick<DataDirectory, 'store' | 'isLoaded'>;
 
-/** A row that the machine refuses is left to the engine, which first checks whether a newer version wrote it. */
+/**
+ * A failed load is left to the engine, which first checks whether a newer version wrote the rows. The state is then verified on its own, so
+ * that a bug in the machine never discards it.
+ */
 async function openAndLoad({ machine, ...options }: DataDirectoryOptions): Promise<OpenState> {
   if (machine !== undefined) {
+    const failed = new CodedError('INTERNAL', 'The state could not be loaded.');
+    const readRows: RowReader = (rows, mark) =>
+      machine.load(rows, mark?.clusterMs ?? 0).catch((error: unknown) => {
+        throw error instanceof StateDamage ? error : failed;
+      });
     try {
-      const readRows: RowReader = (rows, mark) => machine.load(rows, mark?.clusterMs ?? 0);
       return { store: await openState({ ...options, readRows }), isLoaded: true };
     } catch (error) {
-      const isRefusedRow = error instanceof CodedError && error.code === 'DATA_DAMAGED';
-      if (!isRefusedRow || error instanceof StateDamage) throw error;
+      if (error !== failed) throw error;
     }
   }
   return { store: await openState(options), isLoaded: false };

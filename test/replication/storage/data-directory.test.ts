@@ -12,15 +12,14 @@ import { nodeDisk } from '../../../src/wal/node-disk.ts';
 
 const keys = Array.from({ length: 2_500 }, (_, at) => `a/${1_000 + at}`);
 
-/** Refuses the row `refused`, as a machine does with one of a newer version. */
-function machineOf(refused = '') {
+/** Throws `error` at the row `refused`. */
+function machineOf(refused = '', error: Error = new CodedError('DATA_DAMAGED', 'of a newer version')) {
   const loaded: { keys: string[]; clusterMs: number }[] = [];
   const load = async (rows: StoredRows, clusterMs: number): Promise<void> => {
     const seen: string[] = [];
     for await (const page of rows) {
       for (const [key, value] of page) {
-        if (key === refused || Buffer.from(value).toString() !== key)
-          throw new CodedError('DATA_DAMAGED', key);
+        if (key === refused || Buffer.from(value).toString() !== key) throw error;
         seen.push(key);
       }
     }
@@ -70,11 +69,15 @@ t.test('the machine gets all rows once, with the time of their entry', async (t)
   t.same(machine.loaded, [{ keys, clusterMs: 42 }]);
 });
 
-t.test('a row that the machine refuses keeps the state, and leaves the loading to the engine', async (t) => {
-  const directory = await storedDirectory(t);
-  t.same(await directory.open(machineOf('a/2200')), { isLoaded: false, index: 1, damage: null });
-  t.same(await directory.open(machineOf()), { isLoaded: true, index: 1, damage: null });
-});
+t.test(
+  'a refused row or a bug in the machine keeps the state, and leaves the loading to the engine',
+  async (t) => {
+    const directory = await storedDirectory(t);
+    for (const machine of [machineOf('a/2200'), machineOf('a/2200', new TypeError('a bug'))])
+      t.same(await directory.open(machine), { isLoaded: false, index: 1, damage: null });
+    t.same(await directory.open(machineOf()), { isLoaded: true, index: 1, damage: null });
+  },
+);
 
 for (const refused of ['', 'a/2200']) {
   t.test(`a lost row discards the state before a load ends; refused: "${refused}"`, async (t) => {
