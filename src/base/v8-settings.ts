@@ -50,6 +50,8 @@ export function keepCompiledCode(): void {
 /** Loading a large state leaves almost as much garbage, which a busy node would keep for minutes. Blocks the thread. */
 export function collectStartupGarbage(): void {
   if (getHeapStatistics().used_heap_size < largeHeapBytes) return;
+  // This collection sets the limit for the next one.
+  setFlagsFromString(`--heap-growing-percent=${growthPercent.min}`);
   setFlagsFromString('--expose-gc');
   runInNewContext('gc()');
 }
