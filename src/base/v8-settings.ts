@@ -24,7 +24,7 @@ export class HeapGrowth {
     this.#steer();
   }
 
-  /** Many lasting objects are about to be created, so full collections would free little. Allows the most growth until the next check. */
+  /** Many long-lived objects are about to be created, so full collections would free little. Allows the most growth until the next check. */
   expectSurge(): void {
     this.#allow(growthPercent.max);
   }

@@ -17,7 +17,7 @@ export interface VerifiedState {
   readonly streams: StreamIndex;
 }
 
-/** Must read all rows, or reject. Anything but a `CodedError` counts as an error of `level`, and so as damage. */
+/** Must read all rows, or reject. A rejection that is not a `CodedError` is reported as damage of the state. */
 export type RowReader = (rows: StoredRows, mark: AppliedMark | null) => Promise<void>;
 
 /**

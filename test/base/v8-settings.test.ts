@@ -4,6 +4,7 @@ import { HeapGrowth } from '../../src/base/v8-settings.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
 
 t.test('a large process grows little between collections, except for a while after a surge', async (t) => {
+  // Makes this process large. The teardown keeps it from being collected.
   const held = Buffer.alloc(200 * MIB);
   t.teardown(() => void held.length);
   const clock = new VirtualClock();
