@@ -1,23 +1,24 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import sqlite, { type Database as SqliteDatabase } from 'node-sqlite3-wasm';
-import { matchOf, matchOfConversation } from './match.ts';
+import { find, matchesIn } from './find.ts';
+import { matchOfConversation } from './match.ts';
+import { Merger } from './merger.ts';
+import { byTable, createTable, type IdRange, partitionsIn } from './partitions.ts';
 import type { Hit, IndexBatch, IndexProgress, IndexQuestion, Period } from './ports.ts';
 import { indexed } from './words.ts';
 
 /** Increase it when tables or tokens change: an index of another format is replaced. */
-const format = 6;
+const format = 7;
 const dayMs = 86_400_000;
 
 const unbounded = Number.MAX_SAFE_INTEGER;
 
 /**
- * `words.ts` creates the tokens. SQLite splits them at spaces and removes case and accents. Messages have no index by conversation: each
- * transaction would rewrite a page of it for each conversation. `#trim` finds them by their scopes instead.
+ * Messages have no index by conversation: each transaction would rewrite a page of it for each conversation. `#trim` finds them by their
+ * scopes instead.
  */
 const schema = `
-  create virtual table words using fts5(text, scope, content='', contentless_delete=1,
-    tokenize="unicode61 remove_diacritics 2 categories 'L* M* N* P* S* C*'");
   create table conversation(number integer primary key, id text not null unique,
     first integer not null, sequence integer not null, revision integer not null);
   create table message(id integer primary key, conversation integer not null, sequence integer not null,
@@ -31,6 +32,7 @@ export class IndexFile {
   readonly #path: string;
   #database: SqliteDatabase;
   readonly #numbers = new Map<string, number>();
+  readonly #merger = new Merger();
 
   constructor(path: string) {
     this.#path = path;
@@ -64,6 +66,7 @@ export class IndexFile {
         this.#remove(removed);
         this.#insert(documents);
         for (const [id, progress] of progressById) this.#advance(id, progress);
+        this.#merger.step(database, documents);
         database.exec('commit');
       } catch (error) {
         this.#numbers.clear();
@@ -74,26 +77,10 @@ export class IndexFile {
   }
 
   find(question: IndexQuestion): readonly Hit[] {
-    const match = matchOf(question);
-    if (match === null) return [];
-    const { conversation, before, limit, period } = question;
-    const { sinceMs = 0, untilMs = unbounded } = period ?? {};
+    const { before, period } = question;
     return this.#replaceIfDamaged(() => {
       const [first, end] = period === undefined ? [0, unbounded] : this.#idsIn(period);
-      const rows = this.#database.all(
-        `select message.id as id, conversation.id as conversation, message.sequence as sequence
-           from words cross join message on message.id = words.rowid
-           join conversation on conversation.number = message.conversation
-          where words match ? and words.rowid >= ? and words.rowid < ? and (? is null or conversation.id = ?)
-            and message.sent >= ? and message.sent < ?
-          order by words.rowid desc limit ?`,
-        [match, first, Math.min(end, before ?? end), conversation, conversation, sinceMs, untilMs, limit],
-      );
-      return rows.map(({ id, conversation, sequence }) => ({
-        id: Number(id),
-        conversation: String(conversation),
-        sequence: Number(sequence),
-      }));
+      return find(this.#database, question, [first, Math.min(end, before ?? end)]);
     });
   }
 
@@ -117,12 +104,14 @@ export class IndexFile {
       idsByDay(documents),
     );
     // FTS5 writes a new segment whenever an id is lower than the one before it.
-    this.#runForEach(
-      'insert or replace into words(rowid, text, scope) values (?, ?, ?)',
-      documents
-        .toSorted((a, b) => a.id - b.id)
-        .map(({ id, text, scopes }) => [id, indexed(text), scopes.join(' ')]),
-    );
+    const sorted = documents.toSorted((a, b) => a.id - b.id);
+    for (const [table, group] of byTable(sorted, ({ id }) => id)) {
+      createTable(this.#database, table);
+      this.#runForEach(
+        `insert or replace into ${table}(rowid, text, scope) values (?, ?, ?)`,
+        group.map(({ id, text, scopes }) => [id, indexed(text), scopes.join(' ')]),
+      );
+    }
   }
 
   #runForEach(sql: string, rows: readonly (string | number)[][]): void {
@@ -134,8 +123,8 @@ export class IndexFile {
     }
   }
 
-  /** The half-open range of ids that covers the period's days. It may hold other messages too: imported ones have old times and new ids. */
-  #idsIn({ sinceMs, untilMs }: Period): readonly [number, number] {
+  /** The range of ids that covers the period's days. It may hold other messages too: imported ones have old times and new ids. */
+  #idsIn({ sinceMs, untilMs }: Period): IdRange {
     const row = this.#database.get(
       'select min(first_id) as first, max(last_id) as last from day where start > ? and start < ?',
       [sinceMs - dayMs, untilMs],
@@ -176,7 +165,7 @@ export class IndexFile {
     try {
       return action();
     } catch (error) {
-      if (error instanceof Error && /malformed|not a database|corrupt/i.test(error.message)) {
+      if (error instanceof Error && /malformed|not a database|corrupt|no such table/i.test(error.message)) {
         this.#database.close();
         this.#numbers.clear();
         this.#wipe();
@@ -217,30 +206,30 @@ export class IndexFile {
 
   /** Removes messages with lower sequence numbers, which are those with the lowest ids. */
   #trim(conversation: string, below: number): void {
-    const statement = this.#database.prepare(
-      `select message.id as id, message.sequence as sequence from words cross join message on message.id = words.rowid
-        where words match ? and message.conversation = ? order by words.rowid`,
-    );
-    const ids: number[] = [];
-    try {
-      for (const { id, sequence } of statement.iterate([
-        matchOfConversation(conversation),
-        this.#number(conversation),
-      ])) {
-        if (Number(sequence) >= below) break;
-        ids.push(Number(id));
+    this.#remove([...this.#idsBelow(conversation, below)]);
+  }
+
+  *#idsBelow(conversation: string, below: number): Iterable<number> {
+    for (const partition of partitionsIn(this.#database, [0, unbounded], 'asc')) {
+      for (const found of matchesIn(this.#database, partition, matchOfConversation(conversation), 'asc')) {
+        if (found.conversation !== conversation) continue;
+        if (found.sequence >= below) return;
+        yield found.id;
       }
-    } finally {
-      statement.finalize();
     }
-    this.#remove(ids);
   }
 
   #remove(ids: readonly number[]): void {
-    if (ids.length === 0) return;
-    const list = JSON.stringify(ids);
-    this.#database.run('delete from words where rowid in (select value from json_each(?))', [list]);
-    this.#database.run('delete from message where id in (select value from json_each(?))', [list]);
+    for (const [table, group] of byTable(ids, (id) => id)) {
+      const list = JSON.stringify(group);
+      const { changes } = this.#database.run(
+        'delete from message where id in (select value from json_each(?))',
+        [list],
+      );
+      // Otherwise the table may not exist.
+      if (changes > 0)
+        this.#database.run(`delete from ${table} where rowid in (select value from json_each(?))`, [list]);
+    }
   }
 
   #forget(conversation: string): void {

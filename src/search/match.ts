@@ -4,7 +4,7 @@ import type { IndexQuestion } from './ports.ts';
 import { scopesOf } from './scopes.ts';
 import type { UnwantedWord, Word } from './words.ts';
 
-/** Null if there is nothing to search for. */
+/** Without the scopes of the readers. Empty if any message matches; null if there is nothing to search for. */
 export function matchOf({
   words: { wanted, unwanted, exact },
   scopes,
@@ -16,9 +16,13 @@ export function matchOf({
   const hasFilter = also.length > 0 || period !== undefined || conversation !== null;
   if (scopes.length === 0 || (wanted.length === 0 && !hasFilter)) return null;
   const found = unwanted.reduce((match, word) => `(${match} NOT ${excluded(word)})`, all(wanted.map(inText)));
-  const inScopes = [...also.map((scope) => inScope([scope])), inScope(scopes)];
-  const parts = [exact === null ? found : `(${found} OR ${inText(exact)})`, ...inScopes];
-  return parts.filter((part) => part !== '').join(' AND ');
+  const inWords = exact === null ? found : `(${found} OR ${inText(exact)})`;
+  return all([inWords, ...also.map((scope) => inScope([scope]))]);
+}
+
+/** Restricts a result of `matchOf` to messages with one of the scopes. */
+export function matchInScopes(match: string, scopes: readonly string[]): string {
+  return all([match, inScope(scopes)]);
 }
 
 /** Matches all messages of the conversation; for one with oneself, also the account's other direct messages. */
@@ -45,7 +49,8 @@ function inScope(scopes: readonly string[]): string {
 }
 
 function all(parts: readonly string[]): string {
-  return parts.length === 0 ? '' : `(${parts.join(' AND ')})`;
+  const given = parts.filter((part) => part !== '');
+  return given.length === 0 ? '' : `(${given.join(' AND ')})`;
 }
 
 function quoted(text: string): string {

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { matchOf } from '../../src/search/match.ts';
+import { matchInScopes, matchOf } from '../../src/search/match.ts';
 import { indexed, maxWords, readWords, type Word } from '../../src/search/words.ts';
 
 function shownWord({ text, marked, isPrefix }: Word): string {
@@ -41,17 +41,15 @@ t.test('words: splits texts into tokens and normalizes equivalent forms', async 
 t.test('match: quotes all words of a query, so that operators are not interpreted', async (t) => {
   t.equal(
     matchOf({ words: readWords('a"b OR* NEAR(c) d:e ^f {g}" OR*'), scopes: ['a1', 'g2'], also: ['f3'] }),
-    '(text : "a") AND (text : "b or near c d e f g") AND (text : "or")'.replace(/^/, '(').concat(')') +
-      ' AND scope : ("f3") AND scope : ("a1" OR "g2")',
+    '(((text : "a") AND (text : "b or near c d e f g") AND (text : "or")) AND scope : ("f3"))',
   );
   t.equal(
     matchOf({ words: readWords('one -two '), scopes: ['a1'], also: [] }),
-    '((((text : "one")) NOT ((text : "two") NOT (text : "two" AND text : "-two"))) OR (text : "one two" AND text : "-two")) AND scope : ("a1")',
+    '(((((text : "one")) NOT ((text : "two") NOT (text : "two" AND text : "-two"))) OR (text : "one two" AND text : "-two")))',
   );
   t.equal(matchOf({ words: readWords(''), scopes: ['a1'], also: [] }), null, 'a query without words');
   t.equal(matchOf({ words: readWords('word '), scopes: [], also: [] }), null, 'a query without scopes');
-  t.equal(
-    matchOf({ words: readWords(''), scopes: ['a1'], also: ['f3'] }),
-    'scope : ("f3") AND scope : ("a1")',
-  );
+  t.equal(matchOf({ words: readWords(''), scopes: ['a1'], also: ['f3'] }), '(scope : ("f3"))');
+  t.equal(matchInScopes('(text : "a")', ['a1', 'g2']), '((text : "a") AND scope : ("a1" OR "g2"))');
+  t.equal(matchInScopes('', ['a1']), '(scope : ("a1"))');
 });

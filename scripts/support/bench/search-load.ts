@@ -98,6 +98,7 @@ const questions: Readonly<Record<string, (random: Random) => string>> = {
       .join(' ')
       .concat(' '),
   'the beginning of a word': (random) => wordAt(100 + random.below(20_000)).slice(0, 4),
+  'a common word, while typing': (random) => wordAt(random.below(20)),
   'a phrase': (random) => `"${wordAt(random.below(100))} ${wordAt(random.below(100))}"`,
 };
 
