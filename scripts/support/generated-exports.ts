@@ -36,17 +36,23 @@ function* conversations(size: ExportSize) {
   }
 }
 
+const messagesPerFile = 25;
+
 /** Of 50 messages, five are replies in a thread and two have a reaction. */
 function* slack(size: ExportSize): Files {
   const [channels, directs]: [object[], object[]] = [[], []];
   for (const { id, isChannel, members, posts } of conversations(size)) {
     (isChannel ? channels : directs).push({ id, name: id, members });
-    const day = posts.map((post, at) => ({
+    const messages = posts.map((post, at) => ({
       ...post,
       thread_ts: at % 10 === 9 ? posts[at - (at % 50)]?.ts : undefined,
       reactions: at % 25 === 0 ? [{ name: '+1', users: members.slice(0, 2) }] : undefined,
     }));
-    yield [`${id}/2020-09-13.json`, JSON.stringify(day, null, 4)];
+    for (let day = 0; day * messagesPerFile < messages.length; day++) {
+      const date = new Date(Date.UTC(2020, 8, 13 + day)).toISOString().slice(0, 10);
+      const ofDay = messages.slice(day * messagesPerFile, (day + 1) * messagesPerFile);
+      yield [`${id}/${date}.json`, JSON.stringify(ofDay, null, 4)];
+    }
   }
   yield ['users.json', JSON.stringify(namesOf(size).map((name) => ({ id: name, name })))];
   yield ['channels.json', JSON.stringify(channels)];

@@ -27,28 +27,29 @@ t.test('partitions: any search finds what a scan finds, after edits, deletions a
   const random = seededRandom(1);
   const index = new IndexFile(temporaryPath(t));
   const conversations = Array.from({ length: 40 }, (_, at) => (at < 30 ? `g:${at}` : `d:1:${at - 29}`));
+  const anyOf = <T>(items: readonly T[], first = items.length): T => items[random.below(first)] as T;
   const vocabulary = ['alpha', 'alpine', 'beta', 'gamma', 'delta', 'omega'];
-  const anyWord = () => vocabulary[random.below(1 + random.below(vocabulary.length))];
+  const anyWord = () => anyOf(vocabulary, 1 + random.below(vocabulary.length));
   const anyText = () => `${anyWord()} ${anyWord()}`;
   // On both sides of three boundaries, with empty partitions between them.
   const ids = [second, 5 * second, 2 ** 32].flatMap((boundary) =>
     Array.from({ length: 800 }, (_, at) => boundary - 400 + at),
   );
-  const anyId = () => ids[random.below(ids.length)];
+  const anyId = () => anyOf(ids);
   const kept = new Map<number, SearchDocument>();
   const put = (documents: readonly SearchDocument[]) => {
     index.write({ ...none, documents });
     for (const one of documents) kept.set(one.id, one);
   };
   const all = ids.map((id) => {
-    const conversation = conversations[random.below(conversations.length)];
+    const conversation = anyOf(conversations);
     return document(id, anyText(), scopesOf(conversation), conversation);
   });
   // As after a lost index: one conversation after the other.
   for (const id of conversations) put(all.filter(({ conversation }) => conversation === id));
-  for (let round = 0; round < 20; round++) put([{ ...all[random.below(all.length)], text: anyText() }]);
+  for (let round = 0; round < 20; round++) put([{ ...anyOf(all), text: anyText() }]);
   const removed = [3 * second, ...Array.from({ length: 100 }, anyId)];
-  const progressById = [['g:2', { first: 5 * second + 100, sequence: ids.at(-1), revision: 0 }]];
+  const progressById = [['g:2', { first: 5 * second + 100, sequence: 2 ** 33, revision: 0 }]] as const;
   index.write({ ...none, removed, gone: ['g:1', 'd:1:1'], progressById });
   for (const { id, conversation } of all) {
     const isTrimmed = conversation === 'g:2' && id < 5 * second + 100;
@@ -104,7 +105,7 @@ t.test('partitions: an older one is merged while newer messages arrive, also aft
   index.close();
   const database = new sqlite.Database(path);
   const { table } = partitionOf(0);
-  t.ok(database.get(`select count(distinct segid) as segments from ${table}_idx`).segments <= 2);
+  t.same(database.get(`select count(distinct segid) <= 2 as isMerged from ${table}_idx`), { isMerged: 1 });
   database.exec(`insert into ${table}(${table}) values ('integrity-check')`);
   database.close();
 });
@@ -112,7 +113,7 @@ t.test('partitions: an older one is merged while newer messages arrive, also aft
 t.test('partitions: an index that lacks a table is replaced', async (t) => {
   const path = temporaryPath(t);
   const first = new IndexFile(path);
-  const progressById = [['g:1', { first: 1, sequence: 1, revision: 0 }]];
+  const progressById = [['g:1', { first: 1, sequence: 1, revision: 0 }]] as const;
   first.write({ ...none, documents: [document(1, 'word', ['g1'])], progressById });
   first.close();
   const database = new sqlite.Database(path);

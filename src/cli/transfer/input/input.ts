@@ -1,9 +1,10 @@
 /** The files of an import, whether they are named one by one, in folders, or in ZIP, tar and gzip archives. */
-import { createReadStream, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { appendFile, readdir, stat } from 'node:fs/promises';
 import { dirname, join, posix, resolve, sep } from 'node:path';
 import { CodedError } from '../../../base/errors.ts';
 import { gunzipped, tarEntries, ZipArchive } from './archives.ts';
+import { LocalFile } from './local-file.ts';
 
 export type Bytes = AsyncIterable<Uint8Array>;
 
@@ -36,10 +37,12 @@ export class Input {
   /** What the command line names. */
   readonly #named = new Set<string>();
   readonly #archives: ZipArchive[] = [];
+  readonly #stashPath: string;
   #stashedBytes = 0;
 
   constructor(options: InputOptions) {
     this.options = options;
+    this.#stashPath = join(options.scratch, 'stash');
   }
 
   /** Rejects with CodedError USAGE. */
@@ -122,17 +125,13 @@ export class Input {
   }
 
   /** Copies bytes that can be read only once to the scratch directory. One call at a time. */
-  async stash(pieces: Bytes | Iterable<Uint8Array>): Promise<() => Bytes> {
-    const path = join(this.options.scratch, 'stash');
+  async stash(pieces: Bytes | Iterable<Uint8Array>, path = '', modifiedMs = 0): Promise<InputFile> {
     const start = this.#stashedBytes;
     for await (const piece of pieces) {
-      await appendFile(path, piece);
+      await appendFile(this.#stashPath, piece);
       this.#stashedBytes += piece.length;
     }
-    const end = this.#stashedBytes - 1;
-    return async function* () {
-      if (end >= start) yield* createReadStream(path, { start, end });
-    };
+    return new LocalFile(path, modifiedMs, this.#stashPath, start, this.#stashedBytes);
   }
 
   add(file: InputFile): void {
@@ -156,7 +155,7 @@ export class Input {
 
   async #openFile(named: string): Promise<void> {
     const local = await localFile(named);
-    const file = { ...local, read: () => gunzipped(local.read()) };
+    const file = { path: local.path, modifiedMs: local.modifiedMs, read: () => gunzipped(local.read()) };
     const head = await headOf(file);
     if (head.toString('latin1', 0, 4) === 'PK\x03\x04') {
       const archive = await ZipArchive.open(named);
@@ -164,7 +163,7 @@ export class Input {
       for await (const entry of archive.files(file.path)) this.add(entry);
     } else if (head.toString('latin1', 257, 262) === 'ustar') {
       for await (const { name, modifiedMs, content } of tarEntries(file.read())) {
-        this.add({ path: posix.join(file.path, name), modifiedMs, read: await this.stash(content) });
+        this.add(await this.stash(content, posix.join(file.path, name), modifiedMs));
       }
     } else {
       this.add(file);
@@ -178,7 +177,7 @@ function inputPath(path: string): string {
 
 async function localFile(path: string): Promise<InputFile> {
   const modifiedMs = Math.floor((await stat(path)).mtimeMs);
-  return { path: inputPath(path), modifiedMs, read: () => createReadStream(path) };
+  return new LocalFile(inputPath(path), modifiedMs, path);
 }
 
 function decompressed(file: InputFile): InputFile {
