@@ -8,6 +8,7 @@ import { ResetKeys } from './accounts/resets.ts';
 import { lobbyId, storedConversation } from './conversations/conversation.ts';
 import { ConversationKeys } from './conversations/conversations.ts';
 import { importTicketRow, originRow } from './conversations/imports.ts';
+import { StoredMembers } from './conversations/members.ts';
 import { preferencesRow } from './conversations/preferences.ts';
 import { ThreadKeys } from './conversations/threads.ts';
 import {
@@ -48,7 +49,6 @@ import { keyedAnswerRow } from './sessions/keyed-answers.ts';
 
 const kinds = {
   groups: { prefix: rowPrefix.group, decode: decodeGroup },
-  members: { prefix: rowPrefix.member, decode: decodeMembership },
   counters: {
     prefix: rowPrefix.counter,
     decode: (id: string, value: Uint8Array) => decodeCounter(Number(id), value),
@@ -96,6 +96,7 @@ type Kind = keyof typeof kinds;
 export type DecodedRows = {
   readonly [Name in Kind]: NonNullable<ReturnType<(typeof kinds)[Name]['decode']>>[];
 } & Readonly<Record<keyof typeof packedKinds, PackedMap>> & {
+    readonly members: StoredMembers;
     readonly accountKeys: AccountKeys;
     readonly resetKeys: ResetKeys;
     readonly conversationKeys: ConversationKeys;
@@ -106,7 +107,7 @@ export type DecodedRows = {
 interface Collected {
   readonly name: string;
   readonly type: Pick<RowType<string, unknown>, 'decode' | 'isValid'>;
-  readonly rows: unknown[] | PackedMap;
+  readonly rows: { push(row: unknown): void } | PackedMap;
   /** Builds indexes of packed rows. */
   readonly keys: Keys | undefined;
 }
@@ -141,6 +142,13 @@ export class RowLoader {
       const rows = name in packedKinds ? new PackedMap() : [];
       this.#byPrefix.set(type.prefix, { name, type, rows, keys: keys[type.prefix] });
     }
+    const type = { decode: decodeMembership };
+    this.#byPrefix.set(rowPrefix.member, {
+      name: 'members',
+      type,
+      rows: new StoredMembers(),
+      keys: undefined,
+    });
   }
 
   /** Throws `CodedError` DATA_DAMAGED naming a row that cannot be decoded. */
@@ -173,22 +181,23 @@ export class RowLoader {
 
 /** False if the row cannot be decoded. */
 function collect({ type, rows, keys }: Collected, id: string, value: Uint8Array): boolean {
-  if (!Array.isArray(rows)) {
+  if (rows instanceof PackedMap) {
     rows.set(id, value);
     if (keys === undefined && type.isValid !== undefined) return type.isValid(value);
   }
   const row = type.decode(id, value);
   if (row === null) return false;
-  if (Array.isArray(rows)) rows.push(row);
+  if (!(rows instanceof PackedMap)) rows.push(row);
   keys?.add(row);
   return true;
 }
 
 function checkGroups({ groups, members }: DecodedRows): void {
   const groupIds = new Set(groups.map(({ id }) => id));
-  for (const { conversation, account } of members) {
+  for (const conversation of members.conversations()) {
     if (conversation === lobbyId || groupIds.has(conversation)) continue;
-    throw damaged(`${rowPrefix.member}${conversation}/${account}`, 'is of a group that is missing');
+    const [member] = members.of(conversation);
+    throw damaged(`${rowPrefix.member}${conversation}/${member?.account}`, 'is of a group that is missing');
   }
 }
 

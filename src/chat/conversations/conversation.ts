@@ -7,13 +7,13 @@ import {
   decodeConversation,
   encodeConversation,
   encodeGroup,
-  encodeMembership,
   type GroupData,
   rowPrefix,
 } from '../rows/row-codec.ts';
 import type { GroupAddress, Visibility } from '../vocabulary/group-types.ts';
 import type { AccountId, ConversationId, MembershipData } from '../vocabulary/types.ts';
 import type { DirectView, GroupView, LobbyView } from '../vocabulary/view.ts';
+import { Members } from './members.ts';
 import { Membership } from './membership.ts';
 
 export const lobbyId: ConversationId = 'lobby';
@@ -149,64 +149,38 @@ export class DirectConversation extends BaseConversation implements DirectView, 
   }
 }
 
-/** A member's own row, so that joining, leaving and reading cost one small row even in a large group. */
-class MemberRow extends Membership implements Row {
-  readonly #conversation: ConversationId;
-  noted = false;
-
-  constructor(conversation: ConversationId, data: MembershipData) {
-    super(data);
-    this.#conversation = conversation;
-  }
-
-  get key(): string {
-    return `${rowPrefix.member}${this.#conversation}/${this.account}`;
-  }
-
-  encode(): Uint8Array {
-    return encodeMembership(this);
-  }
-}
-
 /** A conversation with any number of members. */
 abstract class LargeConversation extends BaseConversation {
-  /** In the order of joining. */
-  readonly #members = new Map<AccountId, MemberRow>();
+  readonly memberRows = new Members(this.id);
 
   get memberCount(): number {
-    return this.#members.size;
+    return this.memberRows.size;
   }
 
+  /** In the order of joining. */
   members(): Iterable<AccountId> {
-    return this.#members.keys();
-  }
-
-  memberRows(): Iterable<Row & Membership> {
-    return this.#members.values();
+    return this.memberRows.accounts();
   }
 
   membership(account: AccountId): Membership | undefined {
-    return this.#members.get(account);
+    return this.memberRows.get(account);
   }
 
   recordMembership(changes: ChangeSet, membership: Membership): void {
-    const row = this.#members.get(membership.account);
+    const row = this.memberRows.get(membership.account);
     if (row !== undefined) changes.put(row);
   }
 
   /** The caller adds members in the order of joining. */
   enter(data: MembershipData): Membership {
-    assert(!this.#members.has(data.account), 'an account is a member once');
-    const row = new MemberRow(this.id, data);
-    this.#members.set(data.account, row);
-    return row;
+    return this.memberRows.add(data);
   }
 
   /** False if the account is not a member. */
   leave(changes: ChangeSet, account: AccountId): boolean {
-    const row = this.#members.get(account);
+    const row = this.memberRows.get(account);
     if (row === undefined) return false;
-    this.#members.delete(account);
+    this.memberRows.delete(account);
     changes.delete(row);
     return true;
   }
@@ -268,7 +242,7 @@ export class Group extends LargeConversation implements GroupView, GroupData, Ro
   }
 
   includes(account: AccountId): boolean {
-    return this.membership(account) !== undefined;
+    return this.memberRows.has(account);
   }
 
   get visibility(): Visibility {

@@ -1,7 +1,7 @@
 /** All conversations, by id and by member. */
 import { PackedMap } from '../../base/packed-map.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
-import type { ConversationData, GroupData, MemberData } from '../rows/row-codec.ts';
+import type { ConversationData, GroupData } from '../rows/row-codec.ts';
 import type { EntryMetadata } from '../vocabulary/entry-metadata.ts';
 import type { FrozenState } from '../vocabulary/frozen-state.ts';
 import type { AccountId, ConversationId, MembershipData, Message } from '../vocabulary/types.ts';
@@ -18,6 +18,7 @@ import {
 import { type DirectBounds, DirectConversations, type Fronts } from './direct-conversations.ts';
 import { FrozenConversations } from './frozen-conversations.ts';
 import { Groups } from './groups.ts';
+import type { StoredMembers } from './members.ts';
 import type { Membership } from './membership.ts';
 
 /** Groups, and of direct conversations the account at the other end. Arrays, since most accounts have few and a `Set` takes more memory. */
@@ -257,17 +258,19 @@ export class Conversations {
     rows: PackedMap,
     keys: ConversationKeys,
     groups: readonly GroupData[],
-    members: readonly MemberData[],
+    members: StoredMembers,
   ): void {
     rows.delete(lobbyId);
     this.#direct.restore(rows);
     this.#byAccount = keys.byAccount;
     this.#lobby = keys.lobby;
     for (const data of groups) this.#groups.add(new Group(data));
-    for (const large of [this.#lobby, ...this.#groups.all()])
+    for (const large of [this.#lobby, ...this.#groups.all()]) {
       large.cutFront(this.#fronts.get(large.id)?.firstSequence ?? 1);
-    const inOrder = [...members].sort((a, b) => a.joinedIndex - b.joinedIndex || a.account - b.account);
-    for (const member of inOrder) this.#restoreMember(member.conversation, member);
+      large.memberRows.restore(members);
+      if (large.kind === 'group')
+        for (const account of large.members()) index(this.#byAccount, account, large);
+    }
   }
 
   *rows(): Iterable<Row> {
@@ -276,10 +279,10 @@ export class Conversations {
       if (conversation !== undefined) yield conversation;
     }
     if (this.#lobby.lastSequence > 0) yield this.#lobby;
-    yield* this.#lobby.memberRows();
+    yield* this.#lobby.memberRows.rows();
     for (const group of this.#groups.all()) {
       yield group;
-      yield* group.memberRows();
+      yield* group.memberRows.rows();
     }
   }
 
@@ -306,16 +309,6 @@ export class Conversations {
     return conversation.enter(newMembership(account, 0, 0));
   }
 
-  #restoreMember(conversation: ConversationId, data: MembershipData): void {
-    const group = this.#groups.byId(conversation);
-    if (group !== undefined) {
-      group.enter(data);
-      index(this.#byAccount, data.account, group);
-    } else if (conversation === lobbyId) {
-      this.#lobby.enter(data);
-    }
-  }
-
   #keepOf(account: AccountId, isKept: (own: Group | AccountId) => boolean): void {
     const kept = this.#byAccount.get(account)?.filter(isKept) ?? [];
     if (kept.length === 0) this.#byAccount.delete(account);
@@ -326,6 +319,8 @@ export class Conversations {
 function index(byAccount: ByAccount, account: AccountId, added: Group | AccountId): void {
   const own = byAccount.get(account);
   if (own === undefined) byAccount.set(account, [added]);
+  // `push` would reserve 16 more slots.
+  else if (own.length < 16) byAccount.set(account, own.concat(added));
   else own.push(added);
 }
 
