@@ -50,6 +50,7 @@ const program: Program = {
       help: 'instead: P clients in groups of 50 on one node, which is then killed',
     },
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
+    { name: 'groups', value: 'G', help: 'with --growth: groups of each account (default 1)' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
     { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
     { name: 'search', value: 'M', help: 'without a cluster: search among M messages' },
@@ -74,6 +75,7 @@ const { numbers, json, mode, picture } = readCommandLine(program, (args) => ({
     'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
     people: args.integer('people', 50, 10_000) ?? 0,
     growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
+    groups: args.integer('groups', 1, 20) ?? 1,
     rounds: args.integer('rounds', 1, 99) ?? 3,
     seconds: args.integer('seconds', 1, 3_600) ?? 5,
     'warm-up': args.integer('warm-up', 0, 3_600) ?? 20,
@@ -104,6 +106,7 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (first && second) throw new CodedError('USAGE', `--${first[0]} and --${second[0]} exclude each other`);
   const stray = isGiven('peers') ? undefined : ['rounds', 'picture'].find(isGiven);
   if (stray !== undefined) throw new CodedError('USAGE', `--${stray} needs --peers`);
+  if (isGiven('groups') && !isGiven('growth')) throw new CodedError('USAGE', '--groups needs --growth');
   return first?.[1] ?? throughputOnly;
 }
 
@@ -178,8 +181,9 @@ async function peopleOnly(): Promise<number> {
 }
 
 async function growthOnly(): Promise<number> {
+  const size = { messages: numbers.growth, groupsEach: numbers.groups };
   const figures = await onCluster((grown) =>
-    onCluster((empty) => measureGrowth({ grown, empty }, numbers.growth, load, planOf([256]))),
+    onCluster((empty) => measureGrowth({ grown, empty }, size, load, planOf([256]))),
   );
   return printFacts(figures);
 }

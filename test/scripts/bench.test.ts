@@ -23,14 +23,20 @@ t.test('bench: table and picture compare the median rounds', async (t) => {
 t.test('bench: a populated cluster has its people and messages, and takes more', async (t) => {
   const cluster = await RealCluster.start({ label: 'populated' });
   t.teardown(() => cluster.dispose());
-  const people = await populate(cluster, { accounts: 50, sessions: 1, messages: 5_000, messageBytes: 20 });
+  const people = await populate(cluster, {
+    accounts: 50,
+    sessions: 1,
+    messages: 5_000,
+    messageBytes: 20,
+    groupsEach: 2,
+  });
   t.equal(people.length, 1);
   for (const { session, group } of people) {
     const client = connect({ nodes: cluster.httpAddresses, session });
     t.match(await client.send(`#${group}`, 'one more'), { kind: 'receipt', value: { sequence: 5_001 } });
     await client.close();
   }
-  const [headAndEnd, accounts, groups, members] = [2, 50, 1, 50];
+  const [headAndEnd, accounts, groups, members] = [2, 50, 2, 100];
   t.match(await measureExport(cluster, 1), { exportLines: headAndEnd + accounts + groups + members + 5_001 });
 });
 

@@ -25,13 +25,13 @@ const settledMs = 300;
 
 export async function measureGrowth(
   { grown, empty }: Readonly<Record<'grown' | 'empty', RealCluster>>,
-  messages: number,
+  { messages, groupsEach }: Readonly<Record<'messages' | 'groupsEach', number>>,
   load: LoadSettings,
   plan: BenchPlan,
 ) {
   const accounts = Math.min(maxAccounts, Math.ceil(messages / messagesPerAccount));
   const sessions = Math.ceil(accounts / accountsPerSession);
-  await populate(grown, { accounts, sessions, messages, messageBytes: load.valueBytes });
+  await populate(grown, { accounts, sessions, messages, groupsEach, messageBytes: load.valueBytes });
   const settleSeconds = await settle(grown);
   const id = 1;
   const readyAfterStopMs = await restartMs(grown, id, 'SIGTERM');
@@ -43,6 +43,7 @@ export async function measureGrowth(
   return {
     messages,
     accounts,
+    groupsEach,
     sessions,
     stateMib,
     settleSeconds,

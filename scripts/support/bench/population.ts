@@ -21,7 +21,7 @@ import type { AppliedMark, StateStore } from '../../../src/store/state-store.ts'
 import { nodeDisk } from '../../../src/wal/node-disk.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 
-/** Every account is in one group of this size. */
+/** The size of every group. */
 export const groupMembers = 50;
 /** Consecutive messages of one group. */
 const burstMessages = 10;
@@ -35,6 +35,8 @@ export interface PopulationSize {
   readonly sessions: number;
   readonly messages: number;
   readonly messageBytes: number;
+  /** Groups of each account; default 1. Only its first has messages. */
+  readonly groupsEach?: number;
 }
 
 export interface Person {
@@ -55,7 +57,7 @@ export async function populate(cluster: RealCluster, size: PopulationSize): Prom
   const machine = new ChatMachine();
   await machine.load(first.store.rows());
   const { index, term, engine } = await applyAll(machine, first.store, [
-    accountProposals(machine, size.accounts, people),
+    accountProposals(machine, size, people),
     messageProposals(machine, size),
   ]);
   for (const { log, store } of [first, ...others]) {
@@ -111,18 +113,21 @@ async function applyAll(
 
 function* accountProposals(
   machine: ChatMachine,
-  accounts: number,
+  { accounts, groupsEach = 1 }: PopulationSize,
   people: readonly Person[],
 ): Iterable<Proposal> {
   for (let at = 0; at < accounts; at++) {
     const passwordHash = systemSecrets.hex(hashBytes);
     yield { numbering: null, actor: null, command: { kind: 'register', name: `person${at}`, passwordHash } };
     const { id: account, credential } = accountOf(machine, at);
-    yield {
-      numbering: null,
-      actor: { account, session: null },
-      command: { kind: 'join-group', name: groupOf(at), seen: null, create: true, passwordHash: null },
-    };
+    for (let number = 0; number < groupsEach; number++) {
+      const name = number === 0 ? groupOf(at) : `other${number}-${at % Math.ceil(accounts / groupMembers)}`;
+      yield {
+        numbering: null,
+        actor: { account, session: null },
+        command: { kind: 'join-group', name, seen: null, create: true, passwordHash: null },
+      };
+    }
     const session = people[at]?.session;
     if (session === undefined) continue;
     const numbering = { session: session.id, secretHash: hashSecret(session.secret), sequence: 1, lowest: 1 };
