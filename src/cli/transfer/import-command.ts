@@ -114,7 +114,6 @@ async function withInput<Result>(
     return await use(input);
   } finally {
     for (const [event, listener] of listeners) process.off(event, listener);
-    input.close();
     remove();
   }
 }

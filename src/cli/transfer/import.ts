@@ -11,9 +11,9 @@ import { recognize, type Source } from './recognize.ts';
 import { RecordQueue } from './record-queue.ts';
 import type { Report } from './report.ts';
 import type { Target } from './target.ts';
+import type { PlannedAccount } from './writer/account-plan.ts';
 import { History } from './writer/history.ts';
 import { type Choices, Directory } from './writer/job.ts';
-import type { PlannedAccount } from './writer/people.ts';
 import { ScratchDatabase } from './writer/scratch-database.ts';
 import { Spool } from './writer/spool.ts';
 import { Writer } from './writer/writer.ts';
@@ -51,9 +51,10 @@ export async function runImport(options: ImportOptions): Promise<readonly Planne
 
 async function reportUnused({ format, files }: Source, input: Input, report: Report): Promise<void> {
   const likeness = (file: InputFile): string => `${input.depthOf(file)} ${extname(file.path)}`;
-  const recognized = new Set(files);
+  const recognized = new Set(files.map(({ path }) => path));
   const expected = new Set('hasFilePerConversation' in format ? files.map(likeness) : []);
-  for (const file of input.unused().filter((each) => !recognized.has(each))) {
+  for (const file of input.unused()) {
+    if (recognized.has(file.path)) continue;
     const isMeant = input.depthOf(file) === 0 || expected.has(likeness(file));
     if (isMeant && (await headOf(file)).length > 0)
       report.refuse(file.path, `it does not begin like ${format.title}`);
@@ -74,7 +75,7 @@ async function importForeign(
     spool.complete();
     observer.found(reader.title, {
       person: spool.people.size,
-      conversation: spool.conversations.size,
+      conversation: spool.conversationCount,
       message: spool.size,
     });
     const directory = new Directory(await target.directory());

@@ -9,7 +9,7 @@ import { writeWhole } from '../program/write-whole.ts';
 import { RecordQueue } from './record-queue.ts';
 import type { Report } from './report.ts';
 import type { Target } from './target.ts';
-import type { PlannedAccount } from './writer/people.ts';
+import type { PlannedAccount } from './writer/account-plan.ts';
 
 export class Invitations {
   readonly #args: Arguments;

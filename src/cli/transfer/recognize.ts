@@ -59,10 +59,9 @@ export interface Source {
 
 /** The files nearest to the top decide, since deeper ones may be attachments of any kind. Rejects with CodedError USAGE. */
 export async function recognize(input: Input, asked?: Reader): Promise<Source> {
-  const all = input.files();
   const found: { file: InputFile; format: Format; depth: number }[] = [];
-  for (const file of all) {
-    const isSlackDay = all.length > 1 && /\/\d{4}-\d\d-\d\d\.json$/.test(file.path);
+  for (const file of input.files()) {
+    const isSlackDay = input.fileCount > 1 && /\/\d{4}-\d\d-\d\d\.json$/.test(file.path);
     if (isSlackDay) continue;
     const head = asciiOf(await headOf(file));
     const format = formats.find((each) => each.recognizes(file.path, head));
@@ -72,6 +71,7 @@ export async function recognize(input: Input, asked?: Reader): Promise<Source> {
     (a, b) => a.depth - b.depth || formats.indexOf(a.format) - formats.indexOf(b.format),
   );
   if (top === undefined) {
+    const all = [...input.files()];
     if (asked === undefined)
       throw await unrecognized(all.toSorted((a, b) => input.depthOf(a) - input.depthOf(b)));
     return { format: asked, files: all };

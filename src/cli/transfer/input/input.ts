@@ -1,20 +1,19 @@
 /** The files of an import, whether they are named one by one, in folders, or in ZIP, tar and gzip archives. */
-import { existsSync } from 'node:fs';
-import { appendFile, readdir, stat } from 'node:fs/promises';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { appendFile, stat } from 'node:fs/promises';
 import { dirname, join, posix, resolve, sep } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { CodedError } from '../../../base/errors.ts';
-import { gunzipped, tarEntries, ZipArchive } from './archives.ts';
-import { LocalFile } from './local-file.ts';
+import { gunzipped, tarEntries } from './archives.ts';
+import { type Bytes, FileList, type InputFile, type ListedFile } from './file-list.ts';
+import { localBytes } from './local-bytes.ts';
+import { PackedJson } from './packed-json.ts';
+import { unzipped, type ZipPlace, zipEntries } from './zip.ts';
 
-export type Bytes = AsyncIterable<Uint8Array>;
+export type { Bytes, InputFile };
 
-export interface InputFile {
-  /** With forward slashes. An archive counts as a folder. */
-  readonly path: string;
-  readonly modifiedMs: number;
-  /** From the beginning at each call. */
-  read(): Bytes;
-}
+/** Half-open. */
+export type StashedRange = readonly [start: number, end: number];
 
 export interface InputOptions {
   /** An empty directory, which the caller removes. */
@@ -31,14 +30,17 @@ const clutter = /(?:^|\/)(?:__MACOSX\/|\.git\/|\._|\.DS_Store$|Thumbs\.db$|deskt
 
 export class Input {
   readonly options: InputOptions;
-  readonly #files = new Map<string, InputFile>();
+  readonly #files = new FileList();
   /** Paths that were read or attached. */
-  readonly #used = new Set<string>();
+  readonly #used = new PackedJson<true>();
   /** What the command line names. */
   readonly #named = new Set<string>();
-  readonly #archives: ZipArchive[] = [];
   readonly #stashPath: string;
   #stashedBytes = 0;
+  readonly #addToStash = this.#files.source((ranges: readonly StashedRange[]) => this.#readStash(ranges));
+  /** The place is the path on this machine, if that is spelled differently. */
+  readonly #addLocal = this.#files.source((local: string | null, path) => localBytes(local ?? path));
+  readonly #addNamed = this.#files.source((local: string) => gunzipped(localBytes(local)));
 
   constructor(options: InputOptions) {
     this.options = options;
@@ -58,9 +60,13 @@ export class Input {
     }
   }
 
-  /** Sorted by path. */
-  files(): readonly InputFile[] {
-    return [...this.#files.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
+  get fileCount(): number {
+    return this.#files.size;
+  }
+
+  /** Those whose paths begin with the prefix, sorted by path. */
+  files(prefix = ''): Iterable<InputFile> {
+    return this.#files.startingWith(prefix);
   }
 
   /** Levels below the folder or archive that was named; 0 for a file that was named itself. */
@@ -76,7 +82,7 @@ export class Input {
   }
 
   file(path: string): InputFile | undefined {
-    return this.#files.get(path.normalize('NFC'));
+    return this.#files.get(path);
   }
 
   beside(file: InputFile, relative: string): InputFile | undefined {
@@ -89,7 +95,7 @@ export class Input {
     for (const relative of candidates.filter((each) => each !== '')) {
       const found = this.beside(file, relative);
       if (found !== undefined) {
-        this.#used.add(found.path);
+        this.#used.set(found.path, true);
         return found.path;
       }
       const folder = resolve(dirname(file.path));
@@ -107,7 +113,7 @@ export class Input {
 
   /** Rejects with CodedError USAGE. */
   async *read(file: InputFile): Bytes {
-    this.#used.add(file.path);
+    this.#used.set(file.path, true);
     try {
       yield* file.read();
     } catch (error) {
@@ -120,53 +126,60 @@ export class Input {
     return this.read(decompressed(file));
   }
 
-  unused(): readonly InputFile[] {
-    return this.files().filter(({ path }) => !this.#used.has(path));
+  *unused(): Iterable<InputFile> {
+    for (const file of this.files()) if (this.#used.get(file.path) === undefined) yield file;
   }
 
   /** Copies bytes that can be read only once to the scratch directory. One call at a time. */
-  async stash(pieces: Bytes | Iterable<Uint8Array>, path = '', modifiedMs = 0): Promise<InputFile> {
+  async stash(pieces: Bytes | Iterable<Uint8Array>): Promise<StashedRange> {
     const start = this.#stashedBytes;
     for await (const piece of pieces) {
       await appendFile(this.#stashPath, piece);
       this.#stashedBytes += piece.length;
     }
-    return new LocalFile(path, modifiedMs, this.#stashPath, start, this.#stashedBytes);
+    return [start, this.#stashedBytes];
   }
 
-  add(file: InputFile): void {
+  /** Adds a file that consists of stashed ranges. */
+  addStashed(path: string, modifiedMs: number, ranges: readonly StashedRange[]): void {
+    this.#add(this.#addToStash, { path, modifiedMs, place: ranges });
+  }
+
+  #add<Place>(add: (file: ListedFile<Place>) => void, file: ListedFile<Place>): void {
     if (this.#files.size >= maxFiles)
       throw new CodedError('USAGE', `more than ${maxFiles} files: import them in parts`);
-    if (!clutter.test(file.path)) this.#files.set(file.path.normalize('NFC'), file);
+    if (!clutter.test(file.path)) add(file);
   }
 
-  close(): void {
-    for (const archive of this.#archives) archive.close();
+  async *#readStash(ranges: readonly StashedRange[]): Bytes {
+    for (const [start, end] of ranges) yield* localBytes(this.#stashPath, start, end);
   }
 
   /** Does not follow symbolic links. */
   async #openFolder(folder: string): Promise<void> {
-    for (const entry of await readdir(folder, { withFileTypes: true })) {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory()) await this.#openFolder(path);
-      else if (entry.isFile()) this.add(await localFile(path));
+    for (const entry of readdirSync(folder, { withFileTypes: true })) {
+      // Lets signal handlers run.
+      await nextTurn();
+      const local = join(folder, entry.name);
+      if (entry.isDirectory()) await this.#openFolder(local);
+      else if (entry.isFile()) {
+        const file = described(local);
+        this.#add(this.#addLocal, { ...file, place: local === file.path ? null : local });
+      }
     }
   }
 
   async #openFile(named: string): Promise<void> {
-    const local = await localFile(named);
-    const file = { path: local.path, modifiedMs: local.modifiedMs, read: () => gunzipped(local.read()) };
+    const file = { ...described(named), read: () => gunzipped(localBytes(named)) };
     const head = await headOf(file);
     if (head.toString('latin1', 0, 4) === 'PK\x03\x04') {
-      const archive = await ZipArchive.open(named);
-      this.#archives.push(archive);
-      for await (const entry of archive.files(file.path)) this.add(entry);
+      const add = this.#files.source((place: ZipPlace) => unzipped(named, place));
+      for await (const entry of zipEntries(named, file.path)) this.#add(add, entry);
     } else if (head.toString('latin1', 257, 262) === 'ustar') {
-      for await (const { name, modifiedMs, content } of tarEntries(file.read())) {
-        this.add(await this.stash(content, posix.join(file.path, name), modifiedMs));
-      }
+      for await (const { name, modifiedMs, content } of tarEntries(file.read()))
+        this.addStashed(posix.join(file.path, name), modifiedMs, [await this.stash(content)]);
     } else {
-      this.add(file);
+      this.#add(this.#addNamed, { ...file, place: named });
     }
   }
 }
@@ -175,9 +188,8 @@ function inputPath(path: string): string {
   return posix.join(path.replaceAll(sep, '/'), '.');
 }
 
-async function localFile(path: string): Promise<InputFile> {
-  const modifiedMs = Math.floor((await stat(path)).mtimeMs);
-  return new LocalFile(inputPath(path), modifiedMs, path);
+function described(local: string): Omit<InputFile, 'read'> {
+  return { path: inputPath(local), modifiedMs: Math.floor(statSync(local).mtimeMs) };
 }
 
 function decompressed(file: InputFile): InputFile {

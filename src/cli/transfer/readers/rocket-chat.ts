@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { Binary } from 'bson';
 import { CodedError } from '../../../base/errors.ts';
-import type { InputFile } from '../input/input.ts';
+import type { InputFile, StashedRange } from '../input/input.ts';
 import type { Entry } from '../input/json.ts';
 import type { ReadContext, Reader } from '../model.ts';
 import { systemNotice } from '../report.ts';
@@ -135,21 +135,19 @@ class Database {
   /** The chunks of different files are interleaved. */
   async #readUploads(): Promise<void> {
     const { input, report } = this.#context;
-    const uploads = new Map<string, { readonly number: number; readonly file: InputFile }[]>();
+    const uploads = new Map<string, { readonly number: number; readonly range: StashedRange }[]>();
     for await (const chunk of this.#documents('rocketchat_uploads.chunks')) {
       const { value } = chunk.at('data');
       if (!(value instanceof Binary)) continue;
       const chunks = uploads.get(chunk.text('files_id')) ?? [];
       uploads.set(chunk.text('files_id'), chunks);
-      chunks.push({ number: Number(chunk.text('n')), file: await input.stash([value.value()]) });
+      chunks.push({ number: Number(chunk.text('n')), range: await input.stash([value.value()]) });
     }
     for (const [id, chunks] of uploads) {
       const path = posix.join(this.#anchor.path, '../uploads', id);
       chunks.sort((a, b) => a.number - b.number);
-      const read = async function* () {
-        for (const chunk of chunks) yield* chunk.file.read();
-      };
-      if (chunks.every(({ number }, at) => number === at)) input.add({ path, modifiedMs: 0, read });
+      const ranges = chunks.map(({ range }) => range);
+      if (chunks.every(({ number }, at) => number === at)) input.addStashed(path, 0, ranges);
       else report.refuse(path, 'a chunk of the file is missing');
     }
   }

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { fromMrkdwn } from '../../../gateway/bots/payloads/mrkdwn.ts';
 import type { InputFile } from '../input/input.ts';
 import { type Entry, jsonEntries } from '../input/json.ts';
+import { PackedJson } from '../input/packed-json.ts';
 import type { Attachment, Person, ReadContext, Reader } from '../model.ts';
 import { anonymousReaction, systemNotice } from '../report.ts';
 import { emojiNamed, requireTime } from './conversions.ts';
@@ -44,7 +45,7 @@ class Workspace {
   /** Another of their messages may have a name. */
   readonly namelessBots = new Set<string>();
   readonly #context: ReadContext;
-  readonly #byFolder = new Map<string, Channel>();
+  readonly #byFolder = new PackedJson<Channel>();
   readonly #channelNames = new Map<string, string>();
 
   constructor(context: ReadContext) {

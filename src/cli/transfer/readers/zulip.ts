@@ -48,11 +48,8 @@ class Realm {
   async read(): Promise<void> {
     const { input } = this.#context;
     await this.#readTables();
-    const prefix = posix.join(this.#file.path, '../messages-');
-    for (const file of input
-      .files()
-      .filter(({ path }) => path.startsWith(prefix) && path.endsWith('.json'))) {
-      await this.#readMessages(file);
+    for (const file of input.files(posix.join(this.#file.path, '../messages-'))) {
+      if (file.path.endsWith('.json')) await this.#readMessages(file);
     }
   }
 

@@ -154,7 +154,7 @@ export class GroupPlan {
       isOpen: isKnownOpen(known),
       known,
       channels: [],
-      destination: new Destination(id, null),
+      destination: new Destination(id),
     };
     this.#groups.set(foldName(name), group);
     return group;

@@ -96,7 +96,7 @@ export class Groups {
       address: null,
     };
     await submit(job, groupMark + name, record, ({ conversation }) => {
-      group.destination = conversation === null ? null : new Destination(conversation, null);
+      group.destination = conversation === null ? null : new Destination(conversation);
       job.report.accept('group');
     });
   }

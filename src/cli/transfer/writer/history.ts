@@ -2,6 +2,7 @@
  * Finds the messages that the cluster holds already. The history itself is the record of earlier imports: a message is known by its
  * conversation, author and time, and each held message stands for at most one of the export.
  */
+import { endsOf } from '../../../chat/conversations/conversation.ts';
 import type { AccountId, ConversationId } from '../../../chat/vocabulary/types.ts';
 import type { HeldMessage } from '../../../gateway/transfer/inventory.ts';
 import type { TimePrecision } from '../model.ts';
@@ -25,35 +26,44 @@ export function timesAfter({ latestMs }: Times, sentMs: number): Times {
   return { lastMs: sentMs, latestMs: Math.max(latestMs, sentMs) };
 }
 
-/** A conversation of the cluster that messages go to. */
-export class Destination {
+/** A conversation of the cluster that messages go to. An import has one for each of its conversations, so it refers to no other objects than it must. */
+export class Destination implements Times {
   readonly id: ConversationId;
-  /** Of a direct conversation, ascending. */
-  readonly ends: readonly [AccountId, AccountId] | null;
   exists = false;
   /** Every message up to this sequence is known to the import. */
   last = 0;
-  times: Times = { lastMs: 0, latestMs: 0 };
+  lastMs = 0;
+  latestMs = 0;
   /** Held messages that stand for none of the export so far. */
   unmatched = 0;
   trimmedAgeMs: number | null = null;
-  readonly #ranges: [first: number, last: number][] = [];
+  #ranges: [first: number, last: number][] | null = null;
 
-  constructor(id: ConversationId, ends: Destination['ends']) {
-    this.id = id;
-    this.ends = ends;
+  constructor(id: ConversationId) {
+    // A copy, since V8 keeps a joined string as a tree of its parts.
+    this.id = structuredClone(id);
+  }
+
+  /** Of a direct conversation, ascending. */
+  get ends(): readonly [AccountId, AccountId] | null {
+    return this.id.startsWith('d:') ? endsOf(this.id) : null;
+  }
+
+  noteTime(sentMs: number): void {
+    Object.assign(this, timesAfter(this, sentMs));
   }
 
   markImported(sequence: number): void {
     if (this.ends !== null) return;
-    const range = this.#ranges.at(-1);
+    const range = this.#ranges?.at(-1);
     if (range?.[1] === sequence - 1) range[1] = sequence;
+    else if (this.#ranges === null) this.#ranges = [[sequence, sequence]];
     else this.#ranges.push([sequence, sequence]);
   }
 
   /** The runs of a group's messages that come from the export, ascending. */
   importedRanges(): readonly (readonly [first: number, last: number])[] {
-    return this.#ranges.toSorted(([a], [b]) => a - b);
+    return this.#ranges?.toSorted(([a], [b]) => a - b) ?? [];
   }
 }
 
@@ -78,9 +88,9 @@ export class History {
     database.define(schema);
   }
 
-  /** Reads what the conversations have gained since the last call. */
+  /** Reads what the conversations have gained since the last call. Name each one once. */
   async catchUp(destinations: Iterable<Destination>): Promise<void> {
-    const waiting = [...new Set(destinations)];
+    const waiting = [...destinations];
     while (waiting.length > 0) {
       const asked = waiting.splice(-questionsPerRequest);
       const pages = await this.#target.history(
@@ -138,6 +148,6 @@ export class History {
       JSON.stringify(message),
     ]);
     destination.unmatched += 1;
-    destination.times = timesAfter(destination.times, sentMs);
+    destination.noteTime(sentMs);
   }
 }

@@ -63,7 +63,8 @@ export class PartMaker {
     const parentIds = [...(isParent ? [id] : []), ...(thread !== undefined && isRoot ? [thread.id] : [])];
     for (const parent of parentIds) spool.setParentSequence(conversation, parent, 0);
     // A third author in a direct conversation is a bot, and appears as a webhook does.
-    const from = destination.ends?.includes(author.id) === false ? destination.ends[0] : author.id;
+    const { ends } = destination;
+    const from = ends?.includes(author.id) === false ? ends[0] : author.id;
     const via = from === author.id ? message.via && fitDisplayName(message.via) : author.name;
     const style = via ? { via } : message.manner === undefined ? {} : { manner: message.manner };
     const texts = this.#textsOf(message, isRoot ? (thread?.title ?? '') : '');

@@ -9,7 +9,7 @@ import type { HeldMessage } from '../../../gateway/transfer/inventory.ts';
 import { batchChars, batchRecords, isStale, isTransient, stalled } from '../record-queue.ts';
 import { quote } from '../report.ts';
 import { ImportStopped, maxAttempts } from '../target.ts';
-import { type Destination, type History, timesAfter } from './history.ts';
+import { type Destination, type History, type Times, timesAfter } from './history.ts';
 import { type Job, submit } from './job.ts';
 import type { Part, PartMaker } from './parts.ts';
 import { upload } from './upload.ts';
@@ -54,7 +54,7 @@ export class Poster {
       const stop = answers.findIndex(({ kind }) => kind !== 'done');
       for (const { part, record } of stop < 0 ? posts : posts.slice(0, stop)) {
         part.destination.last = record.sequence;
-        part.destination.times = timesAfter(part.destination.times, part.sentMs);
+        part.destination.noteTime(part.sentMs);
         await this.#complete(part, [record.sequence, part.from, part.sentMs, part.digest]);
       }
       const [failed, answer] = [posts[stop], answers[stop]];
@@ -65,7 +65,7 @@ export class Poster {
       else if (isTransient(answer)) await target.pause(++failures);
       else if (answer.kind === 'refused') parts = this.#withoutRefused(parts, failed.part, answer);
       if (failures === maxAttempts || conflicts === maxConflicts) throw stalled(answer);
-      await this.#history.catchUp(parts.map(({ destination }) => destination));
+      await this.#history.catchUp(new Set(parts.map(({ destination }) => destination)));
     }
   }
 
@@ -88,7 +88,7 @@ export class Poster {
   /** Settles the parts that the cluster holds, and gives the others the next sequences. */
   async #plan(parts: readonly Part[]): Promise<readonly Post[]> {
     const posts: Post[] = [];
-    const planned = new Map<Destination, Pick<Destination, 'last' | 'times'>>();
+    const planned = new Map<Destination, Times & Pick<Destination, 'last'>>();
     const firstTicket = randomInt(1, 2 ** 48);
     for (const part of parts) {
       const held = this.#history.take(part);
@@ -100,9 +100,10 @@ export class Poster {
       const body = await this.#bodyOf(part);
       if (body === null) continue;
       const { destination, message, from, sentMs } = part;
-      const { last, times } = planned.get(destination) ?? destination;
-      const sequence = last + 1;
-      planned.set(destination, { last: sequence, times: timesAfter(times, sentMs) });
+      const { ends } = destination;
+      const before = planned.get(destination) ?? destination;
+      const sequence = before.last + 1;
+      planned.set(destination, { last: sequence, ...timesAfter(before, sentMs) });
       const ticket = firstTicket + posts.length;
       const record: RecordOf<'post'> = {
         kind: 'post',
@@ -111,12 +112,12 @@ export class Poster {
         conversation: destination.id,
         sequence,
         from,
-        to: destination.ends === null ? null : (destination.ends.find((end) => end !== from) ?? from),
+        to: ends === null ? null : (ends.find((end) => end !== from) ?? from),
         replyTo: this.#parentOf(part, sequence),
         body,
         sentMs,
         ...(message.thread === undefined ? {} : { inThread: true }),
-        ...(sentMs < times.lastMs && times.lastMs === times.latestMs ? { stepsBack: true } : {}),
+        ...(sentMs < before.lastMs && before.lastMs === before.latestMs ? { stepsBack: true } : {}),
         ...(message.delivery === undefined ? {} : { delivery: message.delivery }),
       };
       this.#place(part, sequence);
@@ -164,7 +165,7 @@ export class Poster {
     const kind = body.kind === 'text' ? 'message' : 'file';
     if (part.wasSent) job.report.accept(kind);
     else job.report.findPresent(kind);
-    if (part.wasSent && sentMs < destination.times.latestMs)
+    if (part.wasSent && sentMs < destination.latestMs)
       job.report.note('messages that follow newer ones', message.where);
     destination.markImported(sequence);
     if (state?.isDeleted) return;

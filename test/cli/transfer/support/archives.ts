@@ -11,20 +11,28 @@ export function tarOf(files: Files): Promise<Buffer> {
   return buffer(Readable.from(pack));
 }
 
-/** Deflate without compression, so that a test can change the content. Names are UTF-8 without the flag for it, as on macOS. */
-export function zipOf(files: Files): Buffer {
+interface ZipSettings {
+  /** Of Deflate. At 0, a test can change the content. */
+  readonly level?: number;
+  readonly isStored?: boolean;
+  /** A wrong size of the content. */
+  readonly statedBytes?: number;
+}
+
+/** Names are UTF-8 without the flag for it, as on macOS. */
+export function zipOf(files: Files, { level = 0, isStored = false, statedBytes }: ZipSettings = {}): Buffer {
   const [entries, directory]: [Buffer[], Buffer[]] = [[], []];
   let offset = 0;
   for (const [path, content] of Object.entries(files)) {
     // gzip holds the same stream, checksum and size.
-    const gzip = gzipSync(content, { level: 0 });
-    const [name, data] = [Buffer.from(path), gzip.subarray(10, -8)];
+    const gzip = gzipSync(content, { level });
+    const [name, data] = [Buffer.from(path), isStored ? Buffer.from(content) : gzip.subarray(10, -8)];
     const header = [
-      Buffer.of(20, 0, 0, 0, 8, 0),
+      Buffer.of(20, 0, 0, 0, isStored ? 0 : 8, 0),
       words(0x210000),
       gzip.subarray(-8, -4),
       words(data.length),
-      gzip.subarray(-4),
+      statedBytes === undefined ? gzip.subarray(-4) : words(statedBytes),
       words(name.length),
     ];
     const entry = Buffer.concat([words(0x04034b50), ...header, name, data]);

@@ -57,7 +57,6 @@ export async function importFiles(world: World, files: Files, settings: Settings
     });
     return report;
   } finally {
-    input.close();
     rmSync(scratch, { recursive: true });
   }
 }
