@@ -94,6 +94,13 @@ t.test('input: refuses a file of a ZIP archive that is larger or smaller than st
   }
 });
 
+t.test('input: reads an empty file that a ZIP archive calls compressed', async (t) => {
+  const archive = zipOf({ file: '' }, { isStored: true });
+  // The method, in the file's header and in the archive's list.
+  for (const at of [8, archive.indexOf('PK\x01\x02') + 10]) archive[at] = 8;
+  t.same(await unpacker(t)(archive), [Buffer.alloc(0)]);
+});
+
 t.test('input: a ZIP archive with any one byte changed is refused, or gives the right bytes', async (t) => {
   const unpack = unpacker(t);
   const content = counted(40);

@@ -59,20 +59,10 @@ export async function* zipEntries(archive: string, folder: string): AsyncGenerat
 }
 
 /** Rejects if size or checksum differ from the archive's list. Node.js computes checksums from 20.15 on. */
-export async function* unzipped(
-  archive: string,
-  [start, packedBytes, bytes, method, expected]: ZipPlace,
-): Bytes {
-  const packed = localBytes(archive, start, start + packedBytes);
-  const isSmall = Math.max(packedBytes, bytes) <= smallBytes;
-  const content =
-    method === storedMethod
-      ? packed
-      : isSmall
-        ? inflatedAtOnce(packed, bytes)
-        : piped(packed, zlib.createInflateRaw());
+export async function* unzipped(archive: string, place: ZipPlace): Bytes {
+  const [, , bytes, , expected] = place;
   let [count, checksum] = [0, 0];
-  for await (const piece of content) {
+  for await (const piece of uncheckedContent(archive, place)) {
     count += piece.length;
     if (count > bytes) throw wrongSize();
     checksum = zlib.crc32?.(piece, checksum) ?? expected;
@@ -80,6 +70,13 @@ export async function* unzipped(
   }
   if (count < bytes) throw wrongSize();
   if (checksum !== expected) throw new Error('it does not match its checksum');
+}
+
+function uncheckedContent(archive: string, [start, packedBytes, bytes, method]: ZipPlace): Bytes {
+  const packed = localBytes(archive, start, start + packedBytes);
+  if (method === storedMethod) return packed;
+  if (Math.max(packedBytes, bytes) <= smallBytes) return inflatedAtOnce(packed, bytes);
+  return piped(packed, zlib.createInflateRaw());
 }
 
 async function* inflatedAtOnce(packed: Bytes, bytes: number): Bytes {
@@ -101,7 +98,7 @@ function wrongSize(): Error {
   return new Error('it does not have the size that the archive states');
 }
 
-/** yauzl reads three small pieces for each file; see `localBytes`. */
+/** Reads synchronously, which is faster than a thread for the three small headers that yauzl reads for each file. */
 class HeaderReader extends yauzl.RandomAccessReader {
   readonly #descriptor: number;
 

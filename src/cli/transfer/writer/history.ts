@@ -26,7 +26,7 @@ export function timesAfter({ latestMs }: Times, sentMs: number): Times {
   return { lastMs: sentMs, latestMs: Math.max(latestMs, sentMs) };
 }
 
-/** A conversation of the cluster that messages go to. An import has one for each of its conversations, so it refers to no other objects than it must. */
+/** A conversation of the cluster that messages go to. Its fields are flat to save memory: an import may have hundreds of thousands. */
 export class Destination implements Times {
   readonly id: ConversationId;
   exists = false;
@@ -88,7 +88,7 @@ export class History {
     database.define(schema);
   }
 
-  /** Reads what the conversations have gained since the last call. Name each one once. */
+  /** Reads what the conversations have gained since the last call. `destinations` must have no duplicates. */
   async catchUp(destinations: Iterable<Destination>): Promise<void> {
     const waiting = [...destinations];
     while (waiting.length > 0) {

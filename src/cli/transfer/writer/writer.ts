@@ -73,7 +73,7 @@ export class Writer {
     await this.#groups.populate();
   }
 
-  /** Without those that have neither a name nor messages. */
+  /** Leaves out direct and unnamed conversations without messages. */
   *#conversations(): Generator<Conversation> {
     const { spool } = this.#job;
     for (const each of spool.conversations()) {
