@@ -22,7 +22,12 @@ import { adminCommand, programCommand } from './base/package-files.ts';
 import { seededRandom } from './base/prng.ts';
 import { systemClock } from './base/system-clock.ts';
 import { isPlainText } from './base/transport-config.ts';
-import { collectStartupGarbage, HeapGrowth, keepCompiledCode } from './base/v8-settings.ts';
+import {
+  collectStartupGarbage,
+  HeapGrowth,
+  keepCompiledCode,
+  keepNewObjectsYoung,
+} from './base/v8-settings.ts';
 import { ChatMachine } from './chat/machine.ts';
 import type { ChatEvent, Result } from './chat/vocabulary/types.ts';
 import { readConfig } from './cli/cluster/nodes.ts';
@@ -119,6 +124,7 @@ async function main(args: Arguments): Promise<number> {
   const page = { self: { ...self, host: listenHost(self) }, tls, operationsToken: token };
   const diskSpace = { ...page, disk, settings: config.disk, clock, logger, stopRequested };
   if (!(await waitForDiskSpace(diskSpace))) return 0;
+  keepNewObjectsYoung();
   const node = await createNode({ config, self, peerListen, root, disk, security, key, logger });
   await start(node);
   const heapGrowth = new HeapGrowth(clock);

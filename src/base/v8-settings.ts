@@ -47,6 +47,14 @@ export function keepCompiledCode(): void {
   setFlagsFromString('--no-flush-bytecode');
 }
 
+/**
+ * V8 creates objects in the old generation if most that came from the same place in the code were alive at one collection. That can happen
+ * to a page of rows or a batch, and then all later ones keep their buffers until a full collection: 160 MB more in some large starts.
+ */
+export function keepNewObjectsYoung(): void {
+  setFlagsFromString('--no-allocation-site-pretenuring');
+}
+
 /** Loading a large state leaves almost as much garbage, which a busy node would keep for minutes. Blocks the thread. */
 export function collectStartupGarbage(): void {
   if (getHeapStatistics().used_heap_size < largeHeapBytes) return;
