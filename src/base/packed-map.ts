@@ -8,6 +8,7 @@ import {
   keyAt,
   keyBytes,
   mostShared,
+  moveEntries,
   type Page,
   pageBytes,
   pageOf,
@@ -60,7 +61,7 @@ export class PackedMap {
     const at = valueField(page.bytes, this.#at);
     if (known !== undefined) resize(page, at, fieldEnd(page.bytes, at) - at, fieldBytes(value.length));
     page.bytes.set(value, writeLength(page.bytes, at, value.length));
-    if (page.used > pageBytes && page.count > 1) this.#split(page);
+    if (isOverfull(page)) this.#relieve(page);
   }
 
   /** False if there was no such entry. Pages are freed when they are empty, not merged. */
@@ -79,11 +80,11 @@ export class PackedMap {
     return true;
   }
 
-  /** The entries whose keys begin with the prefix, in order. */
-  *entries(prefix = ''): Generator<readonly [key: string, value: Uint8Array]> {
+  /** The entries whose keys begin with the prefix, in order. `from`: the lowest key, which must begin with it too. */
+  *entries(prefix = '', from = prefix): Generator<readonly [key: string, value: Uint8Array]> {
     const binary = binaryOf(prefix);
-    this.#find(binary);
-    let key = binary;
+    let key = binaryOf(from);
+    this.#find(key);
     for (let [number, at] = [this.#page, this.#at]; ; [number, at] = [number + 1, 0]) {
       const page = this.#pages[number];
       if (page === undefined) return;
@@ -188,6 +189,16 @@ export class PackedMap {
     return page;
   }
 
+  /** Fills the page before, if that has much room: splitting alone leaves pages half empty where keys ascend in the middle of the map. */
+  #relieve(page: Page): void {
+    const previous = this.#pages[this.#page - 1];
+    const rest =
+      previous !== undefined && previous.used <= pageBytes * 0.75 ? moveEntries(page, previous) : page;
+    if (isOverfull(rest)) this.#split(rest);
+    else this.#pages[this.#page] = rest;
+    this.#sought = null;
+  }
+
   /** Replaces the page of the position by pages that are about half full. A large entry gets one of its own. */
   #split({ from, bytes, used }: Page): void {
     const parts: Page[] = [];
@@ -201,8 +212,11 @@ export class PackedMap {
       start = end;
     }
     this.#pages.splice(this.#page, 1, ...parts);
-    this.#sought = null;
   }
+}
+
+function isOverfull({ used, count }: Page): boolean {
+  return used > pageBytes && count > 1;
 }
 
 /** Length of the common prefix, or -1 if `key` is below `last`. */

@@ -116,6 +116,36 @@ export function reshare(page: Page, at: number, shared: number, key: Binary): vo
   writeKey(page.bytes, at, shared, restLength, key, had);
 }
 
+/** Appends as many entries as fit to the page before, but not the last one. Returns a page of the rest. */
+export function moveEntries(page: Page, previous: Page): Page {
+  const { bytes, used } = page;
+  let [end, count] = [0, 0];
+  for (; count + 1 < page.count && previous.used + entryEnd(bytes, end) <= pageBytes; count++)
+    end = entryEnd(bytes, end);
+  if (count === 0) return page;
+  const at = previous.used;
+  const [before, first] = [wholeKeyAt(previous.bytes, lastEntry(previous)), wholeKeyAt(bytes, 0)];
+  resize(previous, at, 0, end);
+  previous.bytes.set(bytes.subarray(0, end), at);
+  previous.count += count;
+  reshare(previous, at, sharedBytes(before, first), first);
+  const rest = pageOf(wholeKeyAt(bytes, end), bytes.subarray(end, used), page.count - count);
+  reshare(rest, 0, 0, rest.from);
+  return rest;
+}
+
+function lastEntry({ bytes, used }: Page): number {
+  let at = 0;
+  while (entryEnd(bytes, at) < used) at = entryEnd(bytes, at);
+  return at;
+}
+
+function sharedBytes(a: Binary, b: Binary): number {
+  let shared = 0;
+  while (shared < mostShared && shared < a.length && a[shared] === b[shared]) shared++;
+  return shared;
+}
+
 export function valueField(bytes: Uint8Array, at: number): number {
   return fieldEnd(bytes, at + 1);
 }

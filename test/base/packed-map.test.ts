@@ -44,6 +44,8 @@ t.test('packed map: behaves as a sorted Map, with keys and values of all sizes',
       const start = prefix();
       if (shown(map.entries(start)) !== shown(sorted().filter(([one]) => one.startsWith(start))))
         wrong.push(`entries ${step}`);
+      if (shown(map.entries('', key)) !== shown(sorted().filter(([one]) => inOrder(one, key) >= 0)))
+        wrong.push(`entries from ${step}`);
       const [from = '', below = ''] = [start, key].sort(inOrder);
       const between = sorted().filter(([one]) => inOrder(one, from) >= 0 && inOrder(one, below) < 0);
       if (map.valueBytes(from, below) !== between.reduce((sum, [, value]) => sum + value.length, 0))
@@ -59,4 +61,17 @@ t.test('packed map: behaves as a sorted Map, with keys and values of all sizes',
     t.ok(shown(copy.entries()) === shown(sorted()), 'a copy stays as it was');
     t.equal(copy.size, model.size);
   }
+});
+
+t.test('packed map: keys that ascend in the middle of the map fill their pages', async (t) => {
+  const value = new Uint8Array(60);
+  const bytesFor = (keys: readonly string[]) => {
+    const map = new PackedMap();
+    for (const key of keys) map.set(key, value);
+    const buffers = new Set(Array.from(map.entries(), ([, { buffer }]) => buffer));
+    return [...buffers].reduce((sum, { byteLength }) => sum + byteLength, 0);
+  };
+  const counted = Array.from({ length: 20_000 }, (_, number) => number);
+  const inRuns = counted.map((number) => `${number % 3}/${100_000 + number}`);
+  for (const keys of [counted.map(String), inRuns]) t.ok(bytesFor(keys) < 1.1 * bytesFor(keys.toSorted()));
 });
