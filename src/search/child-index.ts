@@ -4,9 +4,9 @@ import type { Clock, Timer } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
 import { sliceItems } from '../base/slices.ts';
-import type { ConversationId } from '../chat/vocabulary/types.ts';
 import type { IndexAnswer, IndexOperation, IndexRequest } from './index-messages.ts';
-import type { Hit, IndexBatch, IndexProgress, IndexQuestion, SearchIndex } from './ports.ts';
+import type { Hit, IndexBatch, IndexQuestion, SearchIndex } from './ports.ts';
+import { ProgressTable } from './progress-table.ts';
 
 interface Waiting {
   readonly resolve: (answer: Exclude<IndexAnswer, { id: null }>) => void;
@@ -51,8 +51,8 @@ export class ChildIndex implements SearchIndex {
   }
 
   /** In pages, since an answer is parsed in one turn. */
-  async readProgress(): Promise<ReadonlyMap<ConversationId, IndexProgress>> {
-    const progressById = new Map<ConversationId, IndexProgress>();
+  async readProgress(): Promise<ProgressTable> {
+    const progressById = new ProgressTable();
     for (let after: string | undefined = ''; after !== undefined; ) {
       const answer = await this.#request({ kind: 'progress', after, limit: sliceItems });
       const page = answer.kind === 'progress' ? answer.progressById : [];

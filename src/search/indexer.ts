@@ -10,7 +10,7 @@ import { presentForms } from '../delivery/present-form.ts';
 import type { StateStore } from '../store/state-store.ts';
 import { Backlog } from './backlog.ts';
 import { Batch, batchMessages } from './batch.ts';
-import type { IndexBatch, IndexProgress, SearchDocument, SearchIndex } from './ports.ts';
+import type { IndexBatch, IndexProgress, ProgressById, SearchDocument, SearchIndex } from './ports.ts';
 import { RecentMessages } from './recent-messages.ts';
 import { fileScope, scopesOf, senderScope } from './scopes.ts';
 
@@ -45,7 +45,7 @@ interface Waiter {
 export class Indexer {
   readonly #options: IndexerOptions;
   /** How far each conversation is indexed; null until that is known, and after a failure. */
-  #progressById: Map<ConversationId, IndexProgress> | null = null;
+  #progressById: ProgressById | null = null;
   /** The progress is being compared with the state. */
   #isLooking = false;
   readonly #behind = new Backlog();
@@ -205,15 +205,13 @@ export class Indexer {
   }
 
   /** Reads the progress from the index, and compares it with the state. */
-  async #look(): Promise<Map<ConversationId, IndexProgress>> {
+  async #look(): Promise<ProgressById> {
     const { view, index, clock } = this.#options;
-    const stored = await index.readProgress();
-    const progressById = new Map<ConversationId, IndexProgress>();
+    const progressById = await index.readProgress();
     this.#behind.clear();
     this.#isLooking = true;
-    for await (const slice of inSlices(stored, clock)) {
+    for await (const slice of inSlices(progressById, clock)) {
       for (const [id, progress] of slice) {
-        progressById.set(id, progress);
         const last = this.#lastOf(id);
         // The index has more than the state, so it belongs to another history.
         if (last === undefined || progress.sequence > last.sequence || progress.revision > last.revision)
@@ -235,7 +233,7 @@ export class Indexer {
   }
 
   /** Null if there is nothing to write. */
-  async #gather(progressById: ReadonlyMap<ConversationId, IndexProgress>): Promise<IndexBatch | null> {
+  async #gather(progressById: ProgressById): Promise<IndexBatch | null> {
     // If more are gone than fit, the batch takes no messages: they could be indexed from a progress that is no longer valid.
     const gone: ConversationId[] = [];
     for (const id of this.#gone) {

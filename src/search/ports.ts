@@ -60,9 +60,17 @@ export interface Hit {
   readonly sequence: number;
 }
 
+/** Must not change while it is iterated. */
+export interface ProgressById extends Iterable<readonly [ConversationId, IndexProgress]> {
+  get(id: ConversationId): IndexProgress | undefined;
+  set(id: ConversationId, progress: IndexProgress): void;
+  delete(id: ConversationId): void;
+}
+
 /** Port: the index on disk. All methods reject with `CodedError` UNAVAILABLE if it cannot be used now. */
 export interface SearchIndex {
-  readProgress(): Promise<ReadonlyMap<ConversationId, IndexProgress>>;
+  /** The caller may change the result. */
+  readProgress(): Promise<ProgressById>;
   write(batch: IndexBatch): Promise<void>;
   /** Newest messages first. */
   find(question: IndexQuestion): Promise<readonly Hit[]>;

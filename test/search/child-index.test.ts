@@ -23,7 +23,7 @@ t.test(
       gone: [],
       removed: [],
     });
-    t.same(await index.readProgress(), new Map([['g:1', { first: 1, sequence: 1, revision: 0 }]]));
+    t.same(new Map(await index.readProgress()), new Map([['g:1', { first: 1, sequence: 1, revision: 0 }]]));
     const first = index.pid;
     if (first === null) throw new Error('no process');
     const refused = index.find(question('kept', ['g1']));
@@ -49,7 +49,7 @@ t.test('search process: reports the progress of more conversations than fit into
     (_, at) => [`g:${at + 1}`, { first: 1, sequence: at, revision: 0 }] as const,
   );
   await index.write({ documents: [], progressById, gone: [], removed: [] });
-  t.ok(isDeepStrictEqual(await index.readProgress(), new Map(progressById)));
+  t.ok(isDeepStrictEqual(new Map(await index.readProgress()), new Map(progressById)));
 });
 
 t.test('search process: starts at low priority unless a search waits', async (t) => {

@@ -296,7 +296,7 @@ t.test(
     const { lastSequence: sequence } = direct;
     const revision = view.amendmentsOf(direct.id)?.lastRevision ?? 0;
     t.same(
-      await index.readProgress(),
+      new Map(await index.readProgress()),
       new Map([
         [direct.id, { first: 1, sequence, revision }],
         [group, { first: 1, sequence: 1, revision: 0 }],
@@ -305,7 +305,7 @@ t.test(
     await ann.change({ op: 'delete-group', group: 'brief' });
     const gone = index.batches.length;
     await advanceUntil(clock, () => index.batches.length > gone);
-    t.same([...(await index.readProgress()).keys()], [direct.id]);
+    t.same([...new Map(await index.readProgress()).keys()], [direct.id]);
     t.same(await index.find(question('shortlived', [`g${group.slice(2)}`])), []);
     await indexer.stop();
     await index.stop();

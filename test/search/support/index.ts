@@ -7,11 +7,11 @@ import { IndexFile } from '../../../src/search/index-file.ts';
 import type {
   Hit,
   IndexBatch,
-  IndexProgress,
   IndexQuestion,
   SearchDocument,
   SearchIndex,
 } from '../../../src/search/ports.ts';
+import { ProgressTable } from '../../../src/search/progress-table.ts';
 import { readWords } from '../../../src/search/words.ts';
 
 export function temporaryPath(t: { teardown(action: () => unknown): void }): string {
@@ -31,8 +31,10 @@ export class LocalIndex implements SearchIndex {
     this.path = path;
   }
 
-  async readProgress(): Promise<ReadonlyMap<string, IndexProgress>> {
-    return new Map(this.#open().readProgress());
+  async readProgress(): Promise<ProgressTable> {
+    const table = new ProgressTable();
+    for (const [id, progress] of this.#open().readProgress()) table.set(id, progress);
+    return table;
   }
 
   async write(batch: IndexBatch): Promise<void> {
