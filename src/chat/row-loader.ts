@@ -194,10 +194,9 @@ function collect({ type, rows, keys }: Collected, id: string, value: Uint8Array)
 
 function checkGroups({ groups, members }: DecodedRows): void {
   const groupIds = new Set(groups.map(({ id }) => id));
-  for (const conversation of members.conversations()) {
+  for (const [conversation, own] of members.byConversation()) {
     if (conversation === lobbyId || groupIds.has(conversation)) continue;
-    const [member] = members.of(conversation);
-    throw damaged(`${rowPrefix.member}${conversation}/${member?.account}`, 'is of a group that is missing');
+    throw damaged(`${rowPrefix.member}${conversation}/${own.accounts()[0]}`, 'is of a group that is missing');
   }
 }
 

@@ -73,7 +73,12 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   tables.accounts.restore(rows.accounts, rows.accountKeys);
   // Before the conversations, which read their first sequences from it.
   tables.retention.restore(rows.retention);
-  tables.conversations.restore(rows.conversations, rows.conversationKeys, rows.groups, rows.members);
+  tables.conversations.restore(
+    rows.conversations,
+    rows.conversationKeys,
+    rows.groups,
+    rows.members.byConversation(),
+  );
   tables.senders.restore(rows.counters, rows.receipts);
   tables.sessions.restore(rows.sessions);
   tables.files.restore(rows.fileReferences, rows.uploadLeases);

@@ -37,11 +37,6 @@ export class ByteWriter {
     this.byte(version);
   }
 
-  /** Bytes of the current encoding. */
-  get length(): number {
-    return this.#at - this.#start;
-  }
-
   take(): Uint8Array {
     const taken = this.#slab.subarray(this.#start, this.#at);
     this.#start = this.#at;

@@ -13,10 +13,13 @@ import {
 import type { GroupAddress, Visibility } from '../vocabulary/group-types.ts';
 import type { AccountId, ConversationId, MembershipData } from '../vocabulary/types.ts';
 import type { DirectView, GroupView, LobbyView } from '../vocabulary/view.ts';
-import { Members } from './members.ts';
-import { Membership } from './membership.ts';
+import { Members, memberRow } from './members.ts';
+import { Membership, wasDelivered } from './membership.ts';
 
 export const lobbyId: ConversationId = 'lobby';
+
+/** Returns whether it has moved a cursor. */
+type Move = (membership: Membership) => boolean;
 
 abstract class BaseConversation {
   readonly id: ConversationId;
@@ -65,10 +68,10 @@ abstract class BaseConversation {
   }
 
   /** Undefined if the account is not a member. */
-  abstract membership(account: AccountId): Membership | undefined;
+  abstract membership(account: AccountId): MembershipData | undefined;
 
-  /** Records a change of this membership for the store. */
-  abstract recordMembership(changes: ChangeSet, membership: Membership): void;
+  /** Keeps the result of `move`, and records it for the store. False if nothing moved, or the account is not a member. */
+  abstract moveCursors(changes: ChangeSet, account: AccountId, move: Move): boolean;
 
   /** Deleted messages count as delivered and read. */
   delivered(account: AccountId): number {
@@ -84,7 +87,9 @@ abstract class BaseConversation {
   }
 
   isDelivered(account: AccountId, sequence: number): boolean {
-    return sequence < this.#firstSequence || (this.membership(account)?.isDelivered(sequence) ?? false);
+    if (sequence < this.#firstSequence) return true;
+    const membership = this.membership(account);
+    return membership !== undefined && wasDelivered(membership, sequence);
   }
 }
 
@@ -122,8 +127,11 @@ export class DirectConversation extends BaseConversation implements DirectView, 
     return this.#second?.account === account ? this.#second : undefined;
   }
 
-  recordMembership(changes: ChangeSet): void {
+  moveCursors(changes: ChangeSet, account: AccountId, move: Move): boolean {
+    const membership = this.membership(account);
+    if (membership === undefined || !move(membership)) return false;
     changes.put(this);
+    return true;
   }
 
   enter(data: MembershipData): void {
@@ -151,38 +159,48 @@ export class DirectConversation extends BaseConversation implements DirectView, 
 
 /** A conversation with any number of members. */
 abstract class LargeConversation extends BaseConversation {
-  readonly memberRows = new Members(this.id);
+  /** Replaced only by a start. */
+  memberRows = new Members();
 
   get memberCount(): number {
     return this.memberRows.size;
   }
 
-  /** In the order of joining. */
-  members(): Iterable<AccountId> {
+  /** In the order of joining. Later changes do not affect it. */
+  members(): readonly AccountId[] {
     return this.memberRows.accounts();
   }
 
-  membership(account: AccountId): Membership | undefined {
+  membership(account: AccountId): MembershipData | undefined {
     return this.memberRows.get(account);
   }
 
-  recordMembership(changes: ChangeSet, membership: Membership): void {
-    const row = this.memberRows.get(membership.account);
-    if (row !== undefined) changes.put(row);
+  moveCursors(changes: ChangeSet, account: AccountId, move: Move): boolean {
+    const data = this.membership(account);
+    const membership = data && new Membership(data);
+    if (membership === undefined || !move(membership)) return false;
+    this.memberRows.setCursors(membership);
+    changes.put(memberRow(this.id, membership));
+    return true;
   }
 
   /** The caller adds members in the order of joining. */
-  enter(data: MembershipData): Membership {
-    return this.memberRows.add(data);
+  enter(changes: ChangeSet, data: MembershipData): void {
+    this.memberRows.add(data);
+    changes.put(memberRow(this.id, data));
   }
 
   /** False if the account is not a member. */
   leave(changes: ChangeSet, account: AccountId): boolean {
-    const row = this.memberRows.get(account);
-    if (row === undefined) return false;
+    const data = this.membership(account);
+    if (data === undefined) return false;
     this.memberRows.delete(account);
-    changes.delete(row);
+    changes.delete(memberRow(this.id, data));
     return true;
+  }
+
+  rowsOfMembers(): readonly Row[] {
+    return this.memberRows.all().map((data) => memberRow(this.id, data));
   }
 }
 

@@ -16,10 +16,9 @@ import {
   lobbyId,
 } from './conversation.ts';
 import { type DirectBounds, DirectConversations, type Fronts } from './direct-conversations.ts';
-import { FrozenConversations } from './frozen-conversations.ts';
+import { frozenConversations } from './frozen-conversations.ts';
 import { Groups } from './groups.ts';
-import type { StoredMembers } from './members.ts';
-import type { Membership } from './membership.ts';
+import type { Members } from './members.ts';
 
 /** Groups, and of direct conversations the account at the other end. Arrays, since most accounts have few and a `Set` takes more memory. */
 type ByAccount = Map<AccountId, (Group | AccountId)[]>;
@@ -94,8 +93,8 @@ export class Conversations {
   /** `fronts`: a copy that later changes do not affect. */
   frozen(fronts: Fronts): Pick<FrozenState, 'groups' | 'lobby' | 'directs'> {
     return {
-      groups: new FrozenConversations(this.#groups.inOrder()),
-      lobby: new FrozenConversations([this.#lobby]).at(0),
+      groups: frozenConversations(this.#groups.inOrder()),
+      lobby: frozenConversations([this.#lobby]).at(0),
       directs: this.#direct.frozen(fronts),
     };
   }
@@ -160,7 +159,7 @@ export class Conversations {
 
   /** Adds a member to a group or the lobby. */
   enter(conversation: Group | Lobby, membership: MembershipData): void {
-    conversation.recordMembership(this.#changes, conversation.enter(membership));
+    conversation.enter(this.#changes, membership);
     if (conversation.kind === 'lobby') return;
     this.#groups.forgetOrder(conversation);
     index(this.#byAccount, membership.account, conversation);
@@ -174,7 +173,7 @@ export class Conversations {
 
   /** Deletes the group with its members and messages. */
   removeGroup(group: Group): void {
-    for (const account of [...group.members()]) this.leave(group, account);
+    for (const account of group.members()) this.leave(group, account);
     this.#groups.remove(group);
     this.#changes.delete(group);
     this.#changes.dropStream(group.id);
@@ -190,10 +189,9 @@ export class Conversations {
     conversation.append(message.sequence, message.index);
     this.#changes.append(conversation.id, message.sequence, record);
     this.#changes.put(conversation);
-    const sender = conversation.membership(message.from);
-    if (marksRead && sender?.markRead(message.sequence, message.sequence) === true) {
-      conversation.recordMembership(this.#changes, sender);
-    }
+    const { from, sequence } = message;
+    if (marksRead)
+      conversation.moveCursors(this.#changes, from, (sender) => sender.markRead(sequence, sequence));
   }
 
   /** For an imported conversation whose first messages were deleted. */
@@ -215,24 +213,24 @@ export class Conversations {
     to: { readonly delivered: number; readonly read: number },
   ): { readonly delivered: boolean; readonly read: boolean } | null {
     const conversation = this.byId(id);
-    const membership =
-      conversation === undefined ? undefined : this.#membershipFor(conversation, account, to.read);
-    if (conversation === undefined || membership === undefined) return null;
-    const delivered = membership.deliver(to.delivered, conversation.lastSequence);
-    const read = membership.markRead(to.read, conversation.lastSequence);
-    if (!delivered && !read) return null;
-    conversation.recordMembership(this.#changes, membership);
-    return { delivered, read };
+    if (conversation === undefined) return null;
+    if (conversation.kind === 'lobby') this.#enterLobby(account, to.read);
+    const moved = { delivered: false, read: false };
+    const hasMoved = conversation.moveCursors(this.#changes, account, (membership) => {
+      moved.delivered = membership.deliver(to.delivered, conversation.lastSequence);
+      moved.read = membership.markRead(to.read, conversation.lastSequence);
+      return moved.delivered || moved.read;
+    });
+    return hasMoved ? moved : null;
   }
 
   /** False if the message was already acknowledged or does not exist. */
   acknowledge(id: ConversationId, account: AccountId, sequence: number): boolean {
     const conversation = this.byId(id);
     if (conversation === undefined || conversation.kind === 'lobby') return false;
-    const membership = conversation.membership(account);
-    if (membership?.acknowledge(sequence, conversation.lastSequence) !== true) return false;
-    conversation.recordMembership(this.#changes, membership);
-    return true;
+    return conversation.moveCursors(this.#changes, account, (membership) =>
+      membership.acknowledge(sequence, conversation.lastSequence),
+    );
   }
 
   /** Removes an account from its direct conversations, and deletes those without members. */
@@ -258,7 +256,7 @@ export class Conversations {
     rows: PackedMap,
     keys: ConversationKeys,
     groups: readonly GroupData[],
-    members: StoredMembers,
+    members: ReadonlyMap<ConversationId, Members>,
   ): void {
     rows.delete(lobbyId);
     this.#direct.restore(rows);
@@ -267,7 +265,7 @@ export class Conversations {
     for (const data of groups) this.#groups.add(new Group(data));
     for (const large of [this.#lobby, ...this.#groups.all()]) {
       large.cutFront(this.#fronts.get(large.id)?.firstSequence ?? 1);
-      large.memberRows.restore(members);
+      large.memberRows = members.get(large.id) ?? large.memberRows;
       if (large.kind === 'group')
         for (const account of large.members()) index(this.#byAccount, account, large);
     }
@@ -279,10 +277,10 @@ export class Conversations {
       if (conversation !== undefined) yield conversation;
     }
     if (this.#lobby.lastSequence > 0) yield this.#lobby;
-    yield* this.#lobby.memberRows.rows();
+    yield* this.#lobby.rowsOfMembers();
     for (const group of this.#groups.all()) {
       yield group;
-      yield* group.memberRows.rows();
+      yield* group.rowsOfMembers();
     }
   }
 
@@ -302,11 +300,9 @@ export class Conversations {
   }
 
   /** Everyone is in the lobby, but has a membership only after reading in it. */
-  #membershipFor(conversation: Conversation, account: AccountId, read: number): Membership | undefined {
-    const known = conversation.membership(account);
-    if (known !== undefined || conversation.kind !== 'lobby') return known;
-    if (read < 1 || read > conversation.lastSequence) return undefined;
-    return conversation.enter(newMembership(account, 0, 0));
+  #enterLobby(account: AccountId, read: number): void {
+    if (read >= 1 && read <= this.#lobby.lastSequence && !this.#lobby.memberRows.has(account))
+      this.enter(this.#lobby, newMembership(account, 0, 0));
   }
 
   #keepOf(account: AccountId, isKept: (own: Group | AccountId) => boolean): void {

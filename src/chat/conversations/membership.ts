@@ -5,6 +5,10 @@ import type { AccountId, MembershipData } from '../vocabulary/types.ts';
 /** Shared by nearly all memberships. */
 const none: readonly number[] = [];
 
+export function wasDelivered({ delivered, outOfOrderAcks }: MembershipData, sequence: number): boolean {
+  return sequence <= delivered || outOfOrderAcks.includes(sequence);
+}
+
 export class Membership implements MembershipData {
   readonly account: AccountId;
   readonly joinedIndex: number;
@@ -37,10 +41,6 @@ export class Membership implements MembershipData {
     return this.#outOfOrderAcks;
   }
 
-  isDelivered(sequence: number): boolean {
-    return sequence <= this.#delivered || this.#outOfOrderAcks.includes(sequence);
-  }
-
   /** False when nothing moved. */
   deliver(sequence: number, last: number): boolean {
     if (sequence <= this.#delivered || sequence > last) return false;
@@ -61,7 +61,7 @@ export class Membership implements MembershipData {
    */
   acknowledge(sequence: number, last: number): boolean {
     if (sequence === this.#delivered + 1) return this.deliver(sequence, last);
-    if (sequence > last || this.isDelivered(sequence)) return false;
+    if (sequence > last || wasDelivered(this, sequence)) return false;
     if (this.#outOfOrderAcks.length >= limits.outOfOrderAcksPerMember) return false;
     this.#outOfOrderAcks = [...this.#outOfOrderAcks, sequence].sort((a, b) => a - b);
     return true;

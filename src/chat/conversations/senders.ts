@@ -3,22 +3,23 @@
  * receiver acknowledges that, and is deleted when the sender confirms it.
  */
 import { limits } from '../../base/limits.ts';
+import { NumberTable } from '../../base/number-table.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import { encodeCounter, encodeReceipt, rowPrefix } from '../rows/row-codec.ts';
 import type { AccountId, ConversationId, DeliveryReceipt, ReceiptData } from '../vocabulary/types.ts';
 
 class Counter implements Row {
-  readonly #account: AccountId;
+  readonly account: AccountId;
   noted = false;
   sent: number;
 
   constructor(account: AccountId, sent: number) {
-    this.#account = account;
+    this.account = account;
     this.sent = sent;
   }
 
   get key(): string {
-    return rowPrefix.counter + this.#account;
+    return rowPrefix.counter + this.account;
   }
 
   encode(): Uint8Array {
@@ -53,7 +54,9 @@ class Receipt implements ReceiptData, Row {
 
 export class Senders {
   readonly #changes: ChangeSet;
-  readonly #counters = new Map<AccountId, Counter>();
+  #sent = new NumberTable(1);
+  /** The row that was written last. A sender's messages come in runs, so this saves a row and its key for each. */
+  #lastCounter: Counter | null = null;
   /** By sender, then by number. */
   readonly #receipts = new Map<AccountId, Map<number, Receipt>>();
   /** Receipts that are not due yet, by conversation, then by sequence. */
@@ -65,26 +68,19 @@ export class Senders {
 
   /** Increments the counter and returns the new message's number. */
   count(account: AccountId): number {
-    let counter = this.#counters.get(account);
-    if (counter === undefined) {
-      counter = new Counter(account, 0);
-      this.#counters.set(account, counter);
-    }
-    counter.sent += 1;
-    this.#changes.put(counter);
-    return counter.sent;
+    const sent = this.sentBy(account) + 1;
+    this.#setSent(account, sent);
+    return sent;
   }
 
   /** Imports the counter of an account. */
   startAt(account: AccountId, sent: number): void {
-    if (sent === 0) return;
-    const counter = new Counter(account, sent);
-    this.#counters.set(account, counter);
-    this.#changes.put(counter);
+    if (sent > 0) this.#setSent(account, sent);
   }
 
   sentBy(account: AccountId): number {
-    return this.#counters.get(account)?.sent ?? 0;
+    const position = this.#sent.positionOf(account);
+    return position < 0 ? 0 : this.#sent.get(position, 0);
   }
 
   /** Sorted by number. */
@@ -156,26 +152,34 @@ export class Senders {
 
   remove(account: AccountId): void {
     for (const receipt of [...(this.#receipts.get(account)?.values() ?? [])]) this.#remove(receipt);
-    const counter = this.#counters.get(account);
-    if (counter === undefined) return;
-    this.#counters.delete(account);
-    this.#changes.delete(counter);
+    this.#lastCounter = null;
+    if (this.#sent.delete(account)) this.#changes.delete(new Counter(account, 0));
   }
 
   restore(counters: readonly (readonly [AccountId, number])[], receipts: readonly ReceiptData[]): void {
-    for (const [account, sent] of counters) this.#counters.set(account, new Counter(account, sent));
+    this.#sent = new NumberTable(1, counters.length);
+    for (const [account, sent] of counters) this.#sent.set(this.#sent.add(account), 0, sent);
     for (const data of receipts) this.#insert(new Receipt(data));
   }
 
   *rows(): Iterable<Row> {
-    yield* this.#counters.values();
+    for (const account of this.#sent.keys()) yield new Counter(account, this.sentBy(account));
     for (const receipts of this.#receipts.values()) yield* receipts.values();
   }
 
   clear(): void {
-    this.#counters.clear();
+    this.#sent = new NumberTable(1);
+    this.#lastCounter = null;
     this.#receipts.clear();
     this.#waiting.clear();
+  }
+
+  #setSent(account: AccountId, sent: number): void {
+    const known = this.#sent.positionOf(account);
+    this.#sent.set(known < 0 ? this.#sent.add(account) : known, 0, sent);
+    if (this.#lastCounter?.account === account) this.#lastCounter.sent = sent;
+    else this.#lastCounter = new Counter(account, sent);
+    this.#changes.put(this.#lastCounter);
   }
 
   #insert(receipt: Receipt): void {

@@ -251,14 +251,14 @@ export function decodeMembership(id: string, value: Uint8Array): MemberData | nu
 
 type Cursors = Pick<MembershipData, 'delivered' | 'read' | 'outOfOrderAcks'>;
 
-export function writeCursors({ delivered, read, outOfOrderAcks }: Cursors, to: ByteWriter): void {
+function writeCursors({ delivered, read, outOfOrderAcks }: Cursors, to: ByteWriter): void {
   to.integer(delivered);
   to.integer(read);
   to.integer(outOfOrderAcks.length);
   for (const sequence of outOfOrderAcks) to.integer(sequence);
 }
 
-export function readCursors(reader: ByteReader): Cursors {
+function readCursors(reader: ByteReader): Cursors {
   const [delivered, read] = [reader.integer(), reader.integer()];
   const outOfOrderAcks: number[] = [];
   for (let left = reader.count(); left > 0; left--) outOfOrderAcks.push(reader.integer());

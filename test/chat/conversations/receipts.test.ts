@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../../src/base/limits.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
-import { Membership } from '../../../src/chat/conversations/membership.ts';
+import { Membership, wasDelivered } from '../../../src/chat/conversations/membership.ts';
 import { type Answer, said, textTo, World } from '../support/world.ts';
 
 function withReceipt(to: string, content: string): Command {
@@ -174,7 +174,7 @@ t.test('property: a membership tracks acknowledged messages exactly like a plain
         if (!upTo && changed !== expected.size > known) return false;
       }
       for (let sequence = 1; sequence <= last; sequence++) {
-        if (membership.isDelivered(sequence) !== expected.has(sequence)) return false;
+        if (wasDelivered(membership, sequence) !== expected.has(sequence)) return false;
       }
       return membership.outOfOrderAcks.every((single) => single > membership.delivered + 1);
     }),
