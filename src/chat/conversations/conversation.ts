@@ -70,7 +70,7 @@ abstract class BaseConversation {
   /** Undefined if the account is not a member. */
   abstract membership(account: AccountId): MembershipData | undefined;
 
-  /** Keeps the result of `move`, and records it for the store. False if nothing moved, or the account is not a member. */
+  /** Applies `move` and records the change for the store. False if nothing moved, or the account is not a member. */
   abstract moveCursors(changes: ChangeSet, account: AccountId, move: Move): boolean;
 
   /** Deleted messages count as delivered and read. */

@@ -96,7 +96,7 @@ export function memberRow(conversation: ConversationId, member: MembershipData):
 /** Collects the rows of all members during a start. */
 export class StoredMembers {
   readonly #byConversation = new Map<ConversationId, Members>();
-  /** Of one conversation: the store has its rows in a run. */
+  /** Of one conversation, whose rows follow each other in the store. */
   #run: MemberData[] = [];
 
   push(member: MemberData): void {
@@ -112,8 +112,8 @@ export class StoredMembers {
   #endRun(): void {
     const conversation = this.#run[0]?.conversation;
     if (conversation === undefined) return;
-    const earlier = this.#byConversation.get(conversation)?.all() ?? [];
-    this.#byConversation.set(conversation, new Members([...earlier, ...this.#run]));
+    assert(!this.#byConversation.has(conversation), 'rows are read in the order of their keys');
+    this.#byConversation.set(conversation, new Members(this.#run));
     this.#run = [];
   }
 }

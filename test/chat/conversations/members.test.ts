@@ -30,7 +30,7 @@ t.test('members: a loaded state behaves as one that was never stored', async (t)
   t.equal(loaded.world.machine.digest(), live.world.machine.digest(), 'the changes were stored');
 });
 
-t.test('members: a frozen state has the used and the unused ones, and no later change', async (t) => {
+t.test('members: a frozen state has no later change', async (t) => {
   const { world, joined } = team();
   await world.reload();
   world.raw(textTo('#one', 'before'), joined[4]);
@@ -42,3 +42,24 @@ t.test('members: a frozen state has the used and the unused ones, and no later c
     joined.map((account, at) => [account, at, at === 4 ? 13 : at + 1]),
   );
 });
+
+t.test(
+  'members: messages acknowledged out of order are stored and frozen, and end with the membership',
+  async (t) => {
+    const { world, joined } = team();
+    const [, account = 0] = joined;
+    const conversation = world.machine.groupByName('one')?.id ?? '';
+    const acknowledge = (sequence: number) =>
+      world.raw({ kind: 'acknowledge', messages: [{ account, conversation, sequence }], receipts: [] });
+    const acksIn = ({ groups } = world.machine.frozen()) =>
+      groups.at(0).memberships.find((member) => member.account === account)?.outOfOrderAcks;
+    acknowledge(9);
+    await world.reload();
+    const before = world.machine.frozen();
+    acknowledge(7);
+    t.strictSame([acksIn(before), acksIn()], [[9], [7, 9]]);
+    world.raw({ kind: 'leave-group', name: 'one' }, account);
+    world.raw({ kind: 'join-group', name: 'one', seen: null, create: true, passwordHash: null }, account);
+    t.strictSame(acksIn(), []);
+  },
+);
