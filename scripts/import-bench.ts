@@ -37,7 +37,7 @@ const { messages, shape, generate, nodes, isOnce } = readCommandLine(program, (a
     generate,
     messages: args.integer('messages', 1_000, 10_000_000) ?? 1_000_000,
     shape: {
-      messagesEach: args.integer('each', 50, 100_000) ?? 50,
+      messagesEach: args.integer('each', 10, 100_000) ?? 50,
       people: args.integer('people', 1_000, 100_000) ?? 1_000,
     },
     nodes: args.integer('nodes', 1, 5) ?? 1,
