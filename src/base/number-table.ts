@@ -9,7 +9,7 @@ const goldenRatio = 0x9e37_79b1;
 
 /**
  * Rows of safe, non-negative integers, by key and in the order of their insertion. They lie in one array outside the heap, with four bytes
- * for each number until one needs more. A `Map` of objects takes five times as much.
+ * for each number until one needs more.
  *
  * A row is addressed by its position, which is valid until the next `add` or `delete`.
  */

@@ -48,8 +48,8 @@ export function keepCompiledCode(): void {
 }
 
 /**
- * V8 creates objects in the old generation if most that came from the same place in the code were alive at one collection. That can happen
- * to a page of rows or a batch, and then all later ones keep their buffers until a full collection: 160 MB more in some large starts.
+ * Turns off pretenuring: V8 creates objects in the old generation if most earlier ones from the same place in the code survived a collection.
+ * It sometimes decides so for short-lived objects, whose buffers then stay until a full collection.
  */
 export function keepNewObjectsYoung(): void {
   setFlagsFromString('--no-allocation-site-pretenuring');

@@ -5,12 +5,12 @@ import type { ConversationId } from '../chat/vocabulary/types.ts';
 // Scratch space: saves a buffer for each conversation.
 const writer = new ByteWriter();
 
-/** Conversations with changes that may be missing in the index. After an import that is all of them, so most wait encoded. */
+/** Conversations with changes that may be missing in the index. After an import that can be all, so only some are due and the rest wait. */
 export class Backlog {
   readonly #mostDue: number;
   /** The number of missing changes, in the order in which the conversations became due. */
   readonly #due = new Map<ConversationId, number>();
-  /** The same for the others. They become due in the order of their ids, round and round. */
+  /** The same numbers, encoded, for the others. They become due in the order of their ids, after `#lastAdmitted` and then from the start. */
   #waiting = new PackedMap();
   #lastAdmitted = '';
   #total = 0;
@@ -28,7 +28,7 @@ export class Backlog {
     return this.#total;
   }
 
-  /** Those that are due. The others follow in later iterations, when these were deleted. */
+  /** Fills the free places of those that are due, and lists them. */
   [Symbol.iterator](): Iterator<ConversationId> {
     this.#admit(this.#lastAdmitted);
     this.#admit('');

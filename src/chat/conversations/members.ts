@@ -1,4 +1,4 @@
-/** The members of a group or the lobby, as rows of numbers. A membership becomes an object only for the one who asks for it. */
+/** The members of a group or the lobby, as rows of numbers. Each read of a membership returns a new object. */
 import { assert } from '../../base/assert.ts';
 import { NumberTable } from '../../base/number-table.ts';
 import type { Row } from '../rows/changes.ts';

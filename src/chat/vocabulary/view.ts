@@ -215,5 +215,5 @@ export interface GroupView extends CommonView {
   readonly visibility: Visibility;
   isVisibleTo(account: AccountId | null): boolean;
   /** In order of joining. */
-  members(): Iterable<AccountId>;
+  members(): readonly AccountId[];
 }

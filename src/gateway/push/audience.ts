@@ -94,7 +94,7 @@ export class Audience {
   #subscribersIn(conversation: ConversationView): Iterable<AccountId> {
     const { push } = this.#view;
     if (conversation.kind === 'lobby') return push.accounts();
-    const members = conversation.kind === 'direct' ? conversation.members : [...conversation.members()];
+    const members = conversation.kind === 'direct' ? conversation.members : conversation.members();
     return members.filter((account) => push.of(account).length > 0);
   }
 }

@@ -101,7 +101,7 @@ export class Inventory {
     for (const former of deleted) yield { kind: 'deleted-account', ...former };
     for (const group of groups) {
       const { id, name, alias, createdMs, visibility, passwordHash } = group;
-      const [hasPassword, members] = [passwordHash !== null, [...group.members()]];
+      const [hasPassword, members] = [passwordHash !== null, group.members()];
       yield { kind: 'group', id, name, alias, createdMs, visibility, hasPassword, members };
     }
     for (const origin of origins) yield { kind: 'origin', ...origin };
