@@ -14,7 +14,7 @@ import type { StateStore, StreamRecord } from '../store/state-store.ts';
 import { MinHeap } from './min-heap.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
 import { amendmentPushOf, nameOf, type PresentMessage, presentForms, readAttempts } from './present-form.ts';
-import type { SharedTails, StreamEnd } from './shared-tails.ts';
+import type { SharedReads, SharedStream } from './shared-reads.ts';
 
 /** Records held at once over all streams; at least one for each. */
 const heldRecords = 512;
@@ -35,7 +35,7 @@ export type Start =
 export interface CatchUpPorts {
   readonly view: DeliveryView;
   readonly store: Pick<StateStore, 'readStream'>;
-  readonly tails?: SharedTails;
+  readonly sharedReads?: SharedReads;
   /** Waits a little. Records may reach the store shortly after their events. */
   readonly pause: () => Promise<void>;
 }
@@ -46,7 +46,7 @@ type Item =
   | { readonly kind: 'amendment'; readonly index: number; readonly amendment: Amendment };
 
 /** A stream of records with ascending log indexes. */
-interface Source extends StreamEnd {
+interface Source extends SharedStream {
   readonly conversation: ConversationId;
   /** Sequence of the first record that retention has not deleted. */
   readonly first: () => number;
@@ -133,13 +133,13 @@ function positionOf(conversation: ConversationView, start: Start): Position {
   return { kind: 'sequence', sequence: isLobby ? conversation.lastSequence : start.delivered(conversation) };
 }
 
-function messagesOf(ports: CatchUpPorts, { id, lastSequence, lastIndex }: ConversationView): Source {
+function messagesOf(ports: CatchUpPorts, { id, kind, lastSequence, lastIndex }: ConversationView): Source {
   return {
     conversation: id,
     stream: id,
+    identity: identityOf(id, kind, lastIndex),
     first: () => ports.view.conversation(id)?.firstSequence ?? 1,
     last: lastSequence,
-    lastIndex,
     indexOf: (sequence, record) => decodeMessage(id, sequence, record).index,
     decode: async (records) => {
       const sent = records.map(({ sequence, record }) => decodeMessage(id, sequence, record));
@@ -156,16 +156,16 @@ function messagesOf(ports: CatchUpPorts, { id, lastSequence, lastIndex }: Conver
 function amendmentFeeds({ view }: CatchUpPorts, account: AccountId, after: number | null): readonly Wanted[] {
   if (after === null) return [];
   const wanted: Wanted[] = [];
-  for (const { id } of view.conversationsOf(account)) {
+  for (const { id, kind } of view.conversationsOf(account)) {
     const head = view.amendmentsOf(id);
     if (head === undefined || head.lastIndex <= after) continue;
     const amendmentAt = (revision: number, record: Uint8Array) => decodeAmendment(id, revision, record);
     const source: Source = {
       conversation: id,
       stream: amendmentStream(id),
+      identity: identityOf(amendmentStream(id), kind, head.lastIndex),
       first: () => view.retentionOf(id)?.firstRevision ?? 1,
       last: head.lastRevision,
-      lastIndex: head.lastIndex,
       indexOf: (revision, record) => amendmentAt(revision, record).index,
       decode: async (records) =>
         records
@@ -175,6 +175,11 @@ function amendmentFeeds({ view }: CatchUpPorts, account: AccountId, after: numbe
     wanted.push({ source, first: source.first(), after });
   }
   return wanted;
+}
+
+/** Only a direct conversation can begin anew under its id, when an import restores its deleted members. */
+function identityOf(stream: string, kind: ConversationView['kind'], lastIndex: number): string {
+  return kind === 'direct' ? `${stream}@${lastIndex}` : stream;
 }
 
 function hasMore(conversation: ConversationView, start: Start): boolean {
@@ -197,17 +202,17 @@ async function fill(ports: CatchUpPorts, feed: Feed, limit: number): Promise<boo
 
 /** Reads records that the view knows. Empty only if the conversation or the records were deleted meanwhile. */
 async function readExisting(
-  { view, store, tails, pause }: CatchUpPorts,
+  { view, store, sharedReads, pause }: CatchUpPorts,
   source: Source,
   from: number,
   to: number,
   limit: number,
 ): Promise<readonly StreamRecord[]> {
   const { conversation, stream, first } = source;
-  const range = { from, to, limit };
   for (let attempt = 0; attempt < readAttempts; attempt++) {
-    const records = await (attempt === 0 && tails !== undefined
-      ? tails.read(source, range)
+    const range = { from: Math.max(from, first()), to, limit };
+    const records = await (attempt === 0 && sharedReads !== undefined
+      ? sharedReads.read(source, range)
       : store.readStream(stream, range));
     if (records[0]?.sequence === Math.max(from, first())) return records;
     if (view.conversation(conversation) === undefined || first() > to) return [];

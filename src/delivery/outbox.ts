@@ -15,7 +15,7 @@ import { readMissed, type Start } from './catch-up.ts';
 import type { Hub, Subscriber } from './hub.ts';
 import type { AmendmentPush, DeliveryView, Push, Sink } from './ports.ts';
 import { withoutDeleted } from './present-form.ts';
-import type { SharedTails } from './shared-tails.ts';
+import type { SharedReads } from './shared-reads.ts';
 
 /** Live events that may wait behind a full window. Beyond it they are read from the store. */
 export const backlogMessages = 4_096;
@@ -27,7 +27,7 @@ export interface OutboxPorts {
   readonly hub: Hub;
   readonly view: DeliveryView;
   readonly store: Pick<StateStore, 'readStream'>;
-  readonly tails?: SharedTails;
+  readonly sharedReads?: SharedReads;
   readonly clock: Clock;
 }
 

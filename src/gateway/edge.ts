@@ -15,7 +15,7 @@ import { Acknowledger } from '../delivery/acknowledger.ts';
 import { Cursors } from '../delivery/cursors.ts';
 import { Hub } from '../delivery/hub.ts';
 import { Presence } from '../delivery/presence.ts';
-import { SharedTails } from '../delivery/shared-tails.ts';
+import { SharedReads } from '../delivery/shared-reads.ts';
 import { Watchers } from '../delivery/watchers.ts';
 import type { Files } from '../files/files.ts';
 import type { NativeEvent, NodeAddress } from '../protocol/native.ts';
@@ -99,7 +99,7 @@ export class Edge {
       hub,
       view,
       store,
-      tails: new SharedTails(store, clock),
+      sharedReads: new SharedReads(store, clock),
       clock,
       cursors,
       acknowledger,

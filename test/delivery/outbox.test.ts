@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
 import { Outbox, stallMs } from '../../src/delivery/outbox.ts';
-import { SharedTails } from '../../src/delivery/shared-tails.ts';
+import { SharedReads } from '../../src/delivery/shared-reads.ts';
 import type { StateStore } from '../../src/store/state-store.ts';
 import { textOf } from '../chat/support/world.ts';
 import { settle } from '../harness/virtual-clock.ts';
@@ -150,7 +150,7 @@ t.test('outbox: a failed read from the store disconnects the reader instead of l
   const failing: Pick<StateStore, 'readStream'> = { readStream: () => Promise.reject(new Error('damaged')) };
   const cuts: unknown[] = [];
   new Outbox(
-    { ...world.ports, store: failing, tails: new SharedTails(failing, world.clock) },
+    { ...world.ports, store: failing, sharedReads: new SharedReads(failing, world.clock) },
     {
       account: world.accounts[0] ?? 0,
       start: { kind: 'after', index: 0 },
@@ -178,7 +178,7 @@ t.test('outbox: delivery waits for records that are staged later than their even
   };
   const pushed: string[] = [];
   new Outbox(
-    { ...world.ports, store: late, tails: new SharedTails(late, world.clock) },
+    { ...world.ports, store: late, sharedReads: new SharedReads(late, world.clock) },
     {
       account: world.accounts[0] ?? 0,
       start: { kind: 'after', index: 0 },

@@ -7,7 +7,7 @@ import type { ChatEvent } from '../../../src/chat/vocabulary/types.ts';
 import { Hub, sliceReaders } from '../../../src/delivery/hub.ts';
 import { Outbox } from '../../../src/delivery/outbox.ts';
 import type { Push, Sink } from '../../../src/delivery/ports.ts';
-import { SharedTails } from '../../../src/delivery/shared-tails.ts';
+import { SharedReads } from '../../../src/delivery/shared-reads.ts';
 import type { AppliedEvents } from '../../../src/replication/ports/engine.ts';
 import type { StateStore } from '../../../src/store/state-store.ts';
 import { textTo } from '../../chat/support/world.ts';
@@ -28,7 +28,7 @@ export class World {
   readonly engine: FakeEngine;
   readonly hub: Hub;
   readonly store: Pick<StateStore, 'readStream'>;
-  readonly #tails: SharedTails;
+  readonly #sharedReads: SharedReads;
   readMs = 0;
   reads = 0;
   /** Applied but not yet published: the view is ahead of the hub, as it is while several entries are applied. */
@@ -66,7 +66,7 @@ export class World {
         return this.engine.store.readStream(stream, range);
       },
     };
-    this.#tails = new SharedTails(this.store, this.clock);
+    this.#sharedReads = new SharedReads(this.store, this.clock);
   }
 
   #subscribeCrowd(): void {
@@ -93,7 +93,7 @@ export class World {
       view: this.engine.machine,
       clock: this.clock,
       store: this.store,
-      tails: this.#tails,
+      sharedReads: this.#sharedReads,
     };
   }
 
