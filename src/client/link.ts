@@ -75,9 +75,10 @@ export class Link {
     return this.crowd * timings.perConnectionMs.slack;
   }
 
-  /** Deadline for opening the connection, then for the welcome. */
-  get handshakeEndMs(): number {
-    return this.slackMs + (this.helloSentMs === null ? this.openByMs : this.helloSentMs + timings.helloMs);
+  /** Deadline for opening the connection, then for the welcome. A crowded node welcomes clients without requests last. */
+  handshakeEndMs(hasRequests: boolean): number {
+    if (this.helloSentMs === null) return this.openByMs + this.slackMs;
+    return this.helloSentMs + timings.helloMs + this.slackMs * (hasRequests ? 1 : timings.idleSlackFactor);
   }
 
   sendHello(parts: readonly Part[], loginCount: number): void {

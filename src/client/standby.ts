@@ -80,7 +80,7 @@ export class Standby {
     const { pool, clock, dial } = this.#options;
     const now = clock.monotonicMs();
     const link = this.#link;
-    if (link !== null && !link.isOpen && now >= link.openByMs) {
+    if (link !== null && !link.isOpen && now >= this.#openByMs(link)) {
       link.close();
       this.lost(link);
     }
@@ -102,8 +102,16 @@ export class Standby {
   /** When to call `work` next. */
   dueMs(): number | null {
     const link = this.#link;
-    const openMs = link === null || link.isOpen ? null : link.openByMs;
+    const openMs = link === null || link.isOpen ? null : this.#openByMs(link);
     if (openMs === null || this.#openAtMs === null) return openMs ?? this.#openAtMs;
     return Math.min(openMs, this.#openAtMs);
+  }
+
+  /**
+   * Node.js accepts one connection in each turn of its event loop, so the queue of a busy node moves slowly. Connections that are given up
+   * stay in it, and the node would reach no others.
+   */
+  #openByMs(link: Link): number {
+    return link.openByMs + this.#crowd * timings.perConnectionMs.slack * timings.idleSlackFactor;
   }
 }

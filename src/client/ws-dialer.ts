@@ -1,9 +1,15 @@
 /** WebSocket connections and cryptographic randomness for Node.js. */
 import { randomBytes } from 'node:crypto';
+import type { TLSSocket } from 'node:tls';
 import { WebSocket, type ClientOptions as WebSocketOptions } from 'ws';
 import { isLoopback } from '../base/loopback.ts';
-import type { Trust } from '../tls/trust.ts';
-import { TrustedAgent } from '../tls/trusted-agent.ts';
+import {
+  type Connected,
+  type ConnectLimits,
+  connectTrusted,
+  type SecureTrust,
+  type Trust,
+} from '../tls/trust.ts';
 import type { Dialer, Secrets, Socket, SocketListener } from './ports.ts';
 import type { ServerAddress } from './server-pool.ts';
 import { timings } from './timings.ts';
@@ -11,28 +17,43 @@ import { timings } from './timings.ts';
 /** Replies can be larger than requests, such as a long user list. */
 const incomingFrameBytes = 16 * 1024 * 1024;
 const closeTimeoutMs = 500;
+/** The client closes a connection that does not open in time, and that time depends on the node's load. */
+const connectLimits: ConnectLimits = { reachMs: timings.dialMs, handshakeMs: null };
 
 /** Uses TLS unless `trust` is plain. Verifies the server before it sends the upgrade request. */
 export function dialerFor(trust: Trust): Dialer {
   if (trust.kind === 'plain') return { dial: (address, listener) => dial(address, listener, null) };
-  const agent = new TrustedAgent(trust, { reachMs: timings.dialMs });
-  return { openMs: timings.secureDialMs, dial: (address, listener) => dial(address, listener, agent) };
+  return { openMs: timings.secureDialMs, dial: (address, listener) => dialSecure(address, listener, trust) };
 }
 
-function dial({ host, port }: ServerAddress, listener: SocketListener, agent: TrustedAgent | null): Socket {
+function dialSecure(address: ServerAddress, listener: SocketListener, trust: SecureTrust): Socket {
+  let socket: Socket | null = null;
+  const connected: Connected = (error, secure) => {
+    if (error === null) socket = dial(address, listener, secure);
+    else listener.closed(error.message);
+  };
+  const giveUp = connectTrusted(address, trust, connected, connectLimits);
+  return {
+    send: (text) => socket?.send(text),
+    close: () => (socket === null ? giveUp() : socket.close()),
+  };
+}
+
+/** `secure`: the verified connection to use; null for plain text. */
+function dial({ host, port }: ServerAddress, listener: SocketListener, secure: TLSSocket | null): Socket {
   const options: WebSocketOptions = {
     perMessageDeflate: false,
     maxPayload: incomingFrameBytes,
-    ...(agent === null ? {} : { agent }),
-    ...(agent !== null || isLoopback(host) ? { generateMask: noMask } : {}),
+    ...(secure === null ? {} : { createConnection: () => secure }),
+    ...(secure !== null || isLoopback(host) ? { generateMask: noMask } : {}),
   };
-  const scheme = agent === null ? 'ws' : 'wss';
+  const scheme = secure === null ? 'ws' : 'wss';
   const socket = new WebSocket(`${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}/ws`, options);
   let reason = 'connection closed';
   socket.on('open', () => listener.opened());
   socket.on('message', (data) => listener.received(String(data)));
   socket.on('error', (error) => {
-    reason = reasonOf(error, agent !== null);
+    reason = reasonOf(error, secure !== null);
   });
   // `ws` emits `close` after every error.
   socket.on('close', () => listener.closed(reason));

@@ -22,8 +22,6 @@ export type SecureTrust = Exclude<Trust, { readonly kind: 'plain' }>;
 
 export const plainTrust: Trust = { kind: 'plain' };
 
-const handshakeMs = 5_000;
-
 /** `pem`: the public key, or several during a change of keys. Throws CodedError TLS_INVALID. */
 export function trustKeys(pem: string, name = 'the pinned key'): Trust {
   const blocks = pem.match(/-----BEGIN PUBLIC KEY-----[^-]+-----END PUBLIC KEY-----/g) ?? [];
@@ -45,16 +43,25 @@ export function trustAuthorities(pem: string, name = 'the CA file'): Trust {
 /** `socket` is unusable if there is an error. */
 export type Connected = (error: Error | null, socket: TLSSocket) => void;
 
+export interface ConnectLimits {
+  /** Until the TCP connection is open. */
+  readonly reachMs: number;
+  /** Until the handshake is done. Null: the caller decides when to give up. */
+  readonly handshakeMs: number | null;
+}
+
+const defaultLimits: ConnectLimits = { reachMs: 5_000, handshakeMs: 5_000 };
+
 /**
  * Connects to a server and verifies it before anything is sent. Sessions are not resumed, because a resumed session shows no certificate to
- * compare with a pinned key. `reachMs`: timeout of the TCP connection.
+ * compare with a pinned key. Returns the function that gives up, after which `connected` is not called.
  */
 export function connectTrusted(
   address: { readonly host: string; readonly port: number },
   trust: SecureTrust,
   connected: Connected,
-  reachMs = handshakeMs,
-): void {
+  { reachMs, handshakeMs } = defaultLimits,
+): () => void {
   const { host, port } = address;
   const name = isIP(host) === 0 ? { servername: host } : {};
   const socket = connectTls({ host, port, secureContext: contextOf(trust), ...name, ...checksOf(trust) });
@@ -62,7 +69,10 @@ export function connectTrusted(
     socket.destroy();
     connected(error, socket);
   };
-  const handshakeTimer = setTimeout(() => socket.destroy(new Error('no TLS handshake in time')), handshakeMs);
+  const handshakeTimer =
+    handshakeMs === null
+      ? undefined
+      : setTimeout(() => socket.destroy(new Error('no TLS handshake in time')), handshakeMs);
   const giveUp = (): void => {
     if (socket.connecting) socket.destroy(new Error('not reached in time'));
   };
@@ -84,6 +94,7 @@ export function connectTrusted(
     socket.on('error', () => socket.destroy());
     failed(new Error(`${host}:${port} has another key than the pinned one`));
   });
+  return () => socket.destroy();
 }
 
 const contexts = new WeakMap<SecureTrust, SecureContext>();

@@ -3,17 +3,13 @@ import { Agent, type AgentOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { connectTrusted, type SecureTrust } from './trust.ts';
 
-/** Agent for HTTPS and WebSocket connections that verifies servers with `connectTrusted`. */
+/** Agent for HTTPS connections that verifies servers with `connectTrusted`. */
 export class TrustedAgent extends Agent {
   readonly #trust: SecureTrust;
-  readonly #reachMs: number | undefined;
 
-  /** `reachMs`: see `connectTrusted`. */
-  constructor(trust: SecureTrust, options: AgentOptions & { readonly reachMs?: number } = {}) {
-    const { reachMs, ...pool } = options;
-    super(pool);
+  constructor(trust: SecureTrust, options: AgentOptions = {}) {
+    super(options);
     this.#trust = trust;
-    this.#reachMs = reachMs;
   }
 
   override createConnection(
@@ -21,7 +17,7 @@ export class TrustedAgent extends Agent {
     connected?: (error: Error | null, stream: Duplex) => void,
   ): Duplex | null | undefined {
     const address = { host: host ?? 'localhost', port: Number(port ?? 443) };
-    connectTrusted(address, this.#trust, (error, socket) => connected?.(error, socket), this.#reachMs);
+    connectTrusted(address, this.#trust, (error, socket) => connected?.(error, socket));
     return undefined;
   }
 }

@@ -501,6 +501,27 @@ t.test('client: in a crowd, waits for a slow node, stays on a follower and delay
   t.equal(client.node, leader, 'moves when the crowd is gone');
 });
 
+for (const [what, hasRequest, welcomeMs, waits] of [
+  ['waits long for a welcome', false, 30_000, true],
+  ['gives up a node that does not welcome it', false, 40_000, false],
+  ['waits less for a welcome if it has a request', true, 12_000, false],
+] as const) {
+  t.test(`client: in a crowd, ${what}`, async (t) => {
+    const { clock, cluster, client } = await loggedIn();
+    cluster.tellUser('ann', { ev: 'load', connections: 8_192 });
+    await clock.advance(10);
+    const [standby = 0] = cluster.connected('silent');
+    const other = standby === 2 ? 3 : 2;
+    cluster.welcomeMs.set(standby, welcomeMs);
+    cluster.kill(1);
+    cluster.setLeader(other);
+    await clock.advance(10);
+    if (hasRequest) void client.send('bob', 'hi');
+    for (let passed = 0; client.node === null && passed < 60_000; passed += 10) await clock.advance(10);
+    t.equal(client.node, waits ? standby : other);
+  });
+}
+
 t.test('client: in a crowd, acknowledges messages of groups late and direct ones at once', async (t) => {
   const { clock, cluster, client } = await loggedIn();
   client.onMessage(() => undefined);

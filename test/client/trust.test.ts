@@ -1,14 +1,18 @@
 /** Which servers a client accepts over TLS. */
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import t, { type Test } from 'tap';
 import { silentLogger } from '../../src/base/logger.ts';
 import { systemClock } from '../../src/base/system-clock.ts';
 import { type ConnectOptions, connect, type Status } from '../../src/client/index.ts';
+import { dialerFor } from '../../src/client/ws-dialer.ts';
 import { TransportSecurity } from '../../src/tls/transport-security.ts';
 import { trustAuthorities, trustKeys } from '../../src/tls/trust.ts';
 import { startNodes, type TestNode } from '../harness/gateway.ts';
 import { type TestKeys, testKeys } from '../harness/keys.ts';
+import { settle } from '../harness/virtual-clock.ts';
 
 interface Stage {
   readonly nodes: readonly TestNode[];
@@ -141,4 +145,24 @@ t.test('trust: an invalid key or certificate is rejected before the client conne
     message: /y\.pem holds no certificate/,
   });
   t.throws(() => connect({ nodes: '127.0.0.1:1', trust: 'nothing' }), { code: 'TLS_INVALID' });
+});
+
+t.test('trust: a handshake lasts until the client gives it up, and then ends at once', async (t) => {
+  const { directory } = await testKeys(t);
+  const trust = trustKeys(await readFile(join(directory, 'public.pem'), 'utf8'));
+  const server = createServer().listen(0, '127.0.0.1');
+  t.teardown(() => server.close());
+  await once(server, 'listening');
+  const timers = t.capture(globalThis, 'setTimeout', setTimeout);
+  const events: string[] = [];
+  const note = (event = 'opened') => void events.push(event);
+  const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const socket = dialerFor(trust).dial(address, { opened: note, received: note, closed: note });
+  const [accepted] = await once(server, 'connection');
+  await once(accepted, 'data');
+  for (const { args } of timers()) args[0]();
+  await settle();
+  t.strictSame(events, [], 'no timer of the dialer ends it');
+  socket.close();
+  await once(accepted, 'close');
 });
