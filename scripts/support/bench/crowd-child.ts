@@ -23,6 +23,8 @@ export interface CrowdReport {
   readonly sent: number;
   readonly receipts: number;
   readonly deliveries: number;
+  /** Attempts to connect, other than for a standby connection. */
+  readonly dials: number;
   /** Since the last report: from `send` to the handler of each reader. */
   readonly latenciesMs: readonly number[];
 }
@@ -37,7 +39,7 @@ tls.DEFAULT_ECDH_CURVE = 'X25519';
 /** The node of each client, or 0. Asking all clients for each report would take CPU time from their return. */
 const nodes: number[] = [];
 const writers = new Map<string, Client>();
-const counts = { sent: 0, receipts: 0, deliveries: 0 };
+const counts = { sent: 0, receipts: 0, deliveries: 0, dials: 0 };
 const latenciesMs: number[] = [];
 let writing: NodeJS.Timeout | undefined;
 
@@ -61,7 +63,8 @@ async function connectAll({ node, publicKey, people }: CrowdOrder & { kind: 'con
         latenciesMs.push(Math.round(performance.now() - Number.parseFloat(text)));
       });
       const at = nodes.push(0) - 1;
-      client.onStatus(() => {
+      client.onStatus(({ kind }) => {
+        if (kind === 'connecting') counts.dials++;
         nodes[at] = client.node ?? 0;
       });
       writers.set(group, client);

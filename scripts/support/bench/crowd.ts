@@ -93,12 +93,14 @@ async function measureFailover(cluster: RealCluster, crowd: Crowd, { id, term }:
     .filter((other) => other !== id)
     .map((other) => cluster.process(other).pid);
   const usedMs = () => Promise.all([cpuOf(others), cpuOf(crowd.pids)]);
+  const dialsBefore = await crowd.dials();
   const [nodesBeforeMs, loadBeforeMs] = await usedMs();
   const killedMs = performance.now();
   await cluster.end(id, 'SIGKILL');
   await crowd.until('everybody is on another node', ({ byNode }) => !(0 in byNode || id in byNode));
   const allBackMs = Math.round(performance.now() - killedMs);
   const [nodesAfterMs, loadAfterMs] = await usedMs();
+  const returnDials = (await crowd.dials()) - dialsBefore;
   await crowd.ask({ kind: 'rest' });
   await crowd.until(
     'every message has reached its group',
@@ -107,6 +109,7 @@ async function measureFailover(cluster: RealCluster, crowd: Crowd, { id, term }:
   const allDeliveredMs = Math.round(performance.now() - killedMs);
   return {
     allBackMs,
+    returnDials,
     returnNodesCpuMs: Math.round(nodesAfterMs - nodesBeforeMs),
     returnLoadCpuMs: Math.round(loadAfterMs - loadBeforeMs),
     allDeliveredMs,
@@ -149,6 +152,10 @@ class Crowd {
 
   async countOn(node: number): Promise<number> {
     return (await this.ask({ kind: 'report' })).reduce((sum, { byNode }) => sum + (byNode[node] ?? 0), 0);
+  }
+
+  async dials(): Promise<number> {
+    return (await this.ask({ kind: 'report' })).reduce((sum, { dials }) => sum + dials, 0);
   }
 
   async until(what: string, holds: (report: CrowdReport) => boolean): Promise<void> {
