@@ -152,7 +152,7 @@ export class Connector {
 
   #nextDue(): number | null {
     const due = [this.#connectAtMs, this.#leaderMove.dueMs, this.#standby.dueMs(), this.#draining.dueMs];
-    if (this.#candidate !== null) due.push(this.#candidate.handshakeEndMs(this.#host.hasRequests()));
+    if (this.#candidate !== null) due.push(this.#candidate.handshakeEndMs);
     if (this.#active !== null)
       due.push(nextCheckMs(this.#active, this.#host.waitingSinceMs(), this.#isProbing));
     if (this.#active !== null && this.#candidate === null) due.push(this.#leaderlessDueMs(this.#active));
@@ -195,7 +195,7 @@ export class Connector {
     this.#candidate = link;
     link.crowd = this.#crowd;
     if (link.isOpen) this.#sendHello(link);
-    this.#host.wake(link.handshakeEndMs(this.#host.hasRequests()));
+    this.#host.wake(link.handshakeEndMs);
   }
 
   #sendHello(link: Link): void {
@@ -218,7 +218,7 @@ export class Connector {
 
   #checkCandidate(now: number): void {
     const candidate = this.#candidate;
-    if (candidate === null || now < candidate.handshakeEndMs(this.#host.hasRequests())) return;
+    if (candidate === null || now < candidate.handshakeEndMs) return;
     candidate.close();
     this.#lost(candidate, 'no answer');
   }

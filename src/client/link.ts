@@ -37,6 +37,8 @@ export class Link {
   helloSentMs: number | null = null;
   /** Logins answered before hello was sent. */
   #loginCount = 0;
+  /** Requests were sent with hello. A crowded node welcomes such connections first. */
+  #isUrgent = false;
   welcome: Welcome | null = null;
   /** Node number of the leader according to this node; null while it knows none. */
   leader: number | null = null;
@@ -75,14 +77,17 @@ export class Link {
     return this.crowd * timings.perConnectionMs.slack;
   }
 
-  /** Deadline for opening the connection, then for the welcome. A crowded node welcomes clients without requests last. */
-  handshakeEndMs(hasRequests: boolean): number {
+  /** Deadline for opening the connection, then for the welcome. */
+  get handshakeEndMs(): number {
     if (this.helloSentMs === null) return this.openByMs + this.slackMs;
-    return this.helloSentMs + timings.helloMs + this.slackMs * (hasRequests ? 1 : timings.idleSlackFactor);
+    return (
+      this.helloSentMs + timings.helloMs + this.slackMs * (this.#isUrgent ? 1 : timings.queueSlackFactor)
+    );
   }
 
   sendHello(parts: readonly Part[], loginCount: number): void {
     this.#loginCount = loginCount;
+    this.#isUrgent = parts.length > 1;
     this.helloSentMs = this.#clock.monotonicMs();
     this.send(parts);
     this.flush();

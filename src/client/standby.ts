@@ -112,6 +112,6 @@ export class Standby {
    * stay in it, and the node would reach no others.
    */
   #openByMs(link: Link): number {
-    return link.openByMs + this.#crowd * timings.perConnectionMs.slack * timings.idleSlackFactor;
+    return link.openByMs + this.#crowd * timings.perConnectionMs.slack * timings.queueSlackFactor;
   }
 }

@@ -42,8 +42,8 @@ export const timings = {
   perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25 },
   /** Share of `slack` for a client that waits for an answer. */
   busySlackShare: 0.1,
-  /** Multiple of `slack` for what no request waits for: a welcome, and the opening of a standby connection. */
-  idleSlackFactor: 4,
+  /** Multiple of `slack` for what may wait behind the whole crowd: a welcome, and the opening of a standby connection. */
+  queueSlackFactor: 4,
 } as const;
 
 /** A crowd that arrives at once holds up the election and the heartbeats of the remaining nodes. */

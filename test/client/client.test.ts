@@ -501,10 +501,11 @@ t.test('client: in a crowd, waits for a slow node, stays on a follower and delay
   t.equal(client.node, leader, 'moves when the crowd is gone');
 });
 
-for (const [what, hasRequest, welcomeMs, waits] of [
-  ['waits long for a welcome', false, 30_000, true],
-  ['gives up a node that does not welcome it', false, 40_000, false],
-  ['waits less for a welcome if it has a request', true, 12_000, false],
+for (const [what, sends, welcomeMs, waits] of [
+  ['waits long for a welcome', 'never', 30_000, true],
+  ['keeps waiting for the welcome when a message is written', 'after', 30_000, true],
+  ['gives up a node that does not welcome it', 'never', 40_000, false],
+  ['waits less if it sent an interrupted message with its hello', 'before', 12_000, false],
 ] as const) {
   t.test(`client: in a crowd, ${what}`, async (t) => {
     const { clock, cluster, client } = await loggedIn();
@@ -513,10 +514,12 @@ for (const [what, hasRequest, welcomeMs, waits] of [
     const [standby = 0] = cluster.connected('silent');
     const other = standby === 2 ? 3 : 2;
     cluster.welcomeMs.set(standby, welcomeMs);
+    if (sends === 'before') void client.send('bob', 'hi');
+    await settle();
     cluster.kill(1);
     cluster.setLeader(other);
-    await clock.advance(10);
-    if (hasRequest) void client.send('bob', 'hi');
+    await clock.advance(3_000);
+    if (sends === 'after') void client.send('bob', 'hi');
     for (let passed = 0; client.node === null && passed < 60_000; passed += 10) await clock.advance(10);
     t.equal(client.node, waits ? standby : other);
   });
