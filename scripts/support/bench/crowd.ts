@@ -8,7 +8,7 @@ import { findProgram } from '../../../src/base/package-files.ts';
 import { timings } from '../../../src/client/timings.ts';
 import { keyFiles } from '../../../src/tls/key-directory.ts';
 import { quantile } from '../../../test/harness/drill/outages.ts';
-import type { NodeStatus, RealCluster } from '../../../test/harness/real-cluster.ts';
+import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { until } from '../../../test/harness/until.ts';
 import type { CrowdOrder, CrowdReport } from './crowd-child.ts';
 import { cpuOf, memoryOf } from './footprint.ts';
@@ -60,7 +60,8 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       ...chat,
       electionsBeforeKill,
     };
-    const failover = await measureFailover(cluster, crowd, leader).catch(async (cause: Error) => {
+    // The crowd stays on its node, also if that no longer leads.
+    const failover = await measureFailover(cluster, crowd, id, leader.term).catch(async (cause: Error) => {
       const peopleWithoutNode = await crowd.countOn(0);
       throw new Error(`${formatFacts({ ...figures, peopleWithoutNode })}\n${cause.message}`, { cause });
     });
@@ -88,7 +89,7 @@ async function measureChat(crowd: Crowd, pid: number, seconds: number) {
   };
 }
 
-async function measureFailover(cluster: RealCluster, crowd: Crowd, { id, term }: NodeStatus) {
+async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, term: number) {
   const others = cluster.runningIds
     .filter((other) => other !== id)
     .map((other) => cluster.process(other).pid);
