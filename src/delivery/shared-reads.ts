@@ -91,6 +91,6 @@ function copyOf(records: readonly StreamRecord[]): readonly StreamRecord[] {
   let end = 0;
   return records.map(({ sequence, record: { length } }) => {
     end += length;
-    return { sequence, record: new Uint8Array(bytes.buffer, bytes.byteOffset + end - length, length) };
+    return { sequence, record: bytes.subarray(end - length, end) };
   });
 }

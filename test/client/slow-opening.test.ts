@@ -64,30 +64,33 @@ t.test('client: gives up a connection attempt after the timeout that the dialer 
 });
 
 t.test('client: in a crowd, waits longer for its standby connection to open, but not forever', async (t) => {
-  for (const [frozenMs, dials] of [
-    [30_000, 1],
-    [200_000, 2],
-  ] as const) {
-    const { clock, cluster, client } = world(0, undefined);
-    t.teardown(() => client.close());
-    cluster.accounts.set('ann', 'pw');
-    void client.login('ann', 'pw');
-    await clock.advance(1_000);
-    cluster.tellUser('ann', { ev: 'load', connections: 8_192 });
-    await clock.advance(10);
+  const { clock, cluster, client } = world(0, undefined);
+  t.teardown(() => client.close());
+  cluster.accounts.set('ann', 'pw');
+  void client.login('ann', 'pw');
+  await clock.advance(1_000);
+  cluster.tellUser('ann', { ev: 'load', connections: 8_192 });
+  await clock.advance(10);
+  const before = cluster.dialled.length;
+  const dials = () => cluster.dialled.length - before;
+  const hangUntilDialled = async () => {
     for (const node of [2, 3]) {
       cluster.kill(node);
       cluster.restart(node);
       cluster.freeze(node);
     }
-    const before = cluster.dialled.length;
-    for (let passed = 0; cluster.dialled.length === before && passed < 100; passed++)
-      await clock.advance(1_000);
-    await clock.advance(frozenMs);
-    t.equal(Math.min(2, cluster.dialled.length - before), dials);
-    for (const node of [2, 3]) cluster.thaw(node);
-    if (dials > 1) continue;
-    await clock.advance(10);
-    t.equal(cluster.connected('silent').length, 1, 'the first attempt succeeded');
-  }
+    const earlier = dials();
+    for (let seconds = 0; dials() === earlier && seconds < 100; seconds++) await clock.advance(1_000);
+  };
+
+  await hangUntilDialled();
+  await clock.advance(30_000);
+  for (const node of [2, 3]) cluster.thaw(node);
+  await clock.advance(10);
+  t.strictSame([dials(), cluster.connected('silent').length], [1, 1], 'the first attempt succeeds');
+
+  await hangUntilDialled();
+  t.equal(dials(), 2);
+  await clock.advance(200_000);
+  t.ok(dials() > 2, 'a node that keeps hanging is given up');
 });

@@ -94,14 +94,14 @@ async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, t
     .filter((other) => other !== id)
     .map((other) => cluster.process(other).pid);
   const usedMs = () => Promise.all([cpuOf(others), cpuOf(crowd.pids)]);
-  const dialsBefore = await crowd.dials();
+  const dialsBefore = await crowd.sum(({ dials }) => dials);
   const [nodesBeforeMs, loadBeforeMs] = await usedMs();
   const killedMs = performance.now();
   await cluster.end(id, 'SIGKILL');
   await crowd.until('everybody is on another node', ({ byNode }) => !(0 in byNode || id in byNode));
   const allBackMs = Math.round(performance.now() - killedMs);
   const [nodesAfterMs, loadAfterMs] = await usedMs();
-  const returnDials = (await crowd.dials()) - dialsBefore;
+  const returnDials = (await crowd.sum(({ dials }) => dials)) - dialsBefore;
   await crowd.ask({ kind: 'rest' });
   await crowd.until(
     'every message has reached its group',
@@ -151,12 +151,12 @@ class Crowd {
     return Promise.all(this.#children.map((child) => askChild(child, order)));
   }
 
-  async countOn(node: number): Promise<number> {
-    return (await this.ask({ kind: 'report' })).reduce((sum, { byNode }) => sum + (byNode[node] ?? 0), 0);
+  countOn(node: number): Promise<number> {
+    return this.sum(({ byNode }) => byNode[node] ?? 0);
   }
 
-  async dials(): Promise<number> {
-    return (await this.ask({ kind: 'report' })).reduce((sum, { dials }) => sum + dials, 0);
+  async sum(figureOf: (report: CrowdReport) => number): Promise<number> {
+    return (await this.ask({ kind: 'report' })).reduce((sum, report) => sum + figureOf(report), 0);
   }
 
   async until(what: string, holds: (report: CrowdReport) => boolean): Promise<void> {
