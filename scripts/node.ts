@@ -1,18 +1,19 @@
 /**
- * The program `node`: `src/main.ts`, with the code of a failover compiled ahead. V8 compiles a function at its first call, and a follower
- * first runs the code for elections and for clients while writers wait.
+ * The built program `node`: runs the bundle of `src/main.ts` from its bytecode. So a start compiles nothing, and neither does a failover, during
+ * which much code runs for the first time.
  */
 import '../src/cli/program/require-node.ts';
-// Loaded before the flag changes, so that the schema library is compiled on demand.
-import '../src/base/config.ts';
-import { setFlagsFromString } from 'node:v8';
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type { Script } from 'node:vm';
+import { nodeBundle, packageFile } from '../src/base/package-files.ts';
+import { compileWhole, fromBytecode } from './support/bytecode.ts';
 
-setFlagsFromString('--no-lazy');
-await Promise.all([
-  import('../src/replication/raft-engine.ts'),
-  import('../src/replication/transport/tcp-transport.ts'),
-  import('../src/chat/machine.ts'),
-  import('../src/gateway/edge.ts'),
-]);
-setFlagsFromString('--lazy');
-await import('../src/main.ts');
+function load(script: string, bytecode: string): Script {
+  const source = readFileSync(script);
+  const stored = existsSync(bytecode) ? fromBytecode(source, script, readFileSync(bytecode)) : null;
+  return stored ?? compileWhole(source, script);
+}
+
+const run = load(packageFile(nodeBundle.script), packageFile(nodeBundle.bytecode)).runInThisContext();
+run(createRequire(import.meta.url), import.meta);

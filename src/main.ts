@@ -372,6 +372,7 @@ process.on('unhandledRejection', (error) => {
   console.error(error);
   process.exit(EXIT_SOFTWARE);
 });
-await runProgram(program, main);
-// Open handles must not keep a stopped node alive.
-process.exit();
+// Nothing is left that could let `main` return.
+process.on('beforeExit', () => process.exit(EXIT_SOFTWARE));
+// Open handles must not keep a stopped node alive. Without `await`, which the bundle of this program cannot have here.
+void runProgram(program, main).then(() => process.exit());

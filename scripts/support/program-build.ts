@@ -1,10 +1,20 @@
 /** Bundles the programs to dist/programs/, and the libraries to dist/client/ and dist/raft/. Only packages with native code stay outside. */
-import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
 import { keyFile, sourceKey } from '../../bin/sources.js';
-import { programs } from '../../src/base/package-files.ts';
+import { nodeBundle, programs } from '../../src/base/package-files.ts';
+import { bytecodeOf } from './bytecode.ts';
 
 /** The packages of package.json, and those that only a checkout has. */
 const external = ['argon2', 'classic-level', 'node-sqlite3-wasm', 'esbuild', 'playwright-core', '@nats-io/*'];
@@ -31,31 +41,48 @@ const common = {
   banner: requireBanner,
 } as const satisfies BuildOptions;
 
+const program = {
+  ...common,
+  // V8 scans the whole source at each start, and keeps it in memory.
+  minifyWhitespace: true,
+  lineLimit: 200,
+  // They are in licenses.txt. With one character beyond ASCII, a file is decoded more slowly.
+  legalComments: 'none',
+  write: false,
+} as const satisfies BuildOptions;
+
+/** One function, which `scripts/node.ts` calls: Node.js takes bytecode for a script, but not for a module. */
+const nodeScript = {
+  ...program,
+  outfile: nodeBundle.script,
+  format: 'cjs',
+  supported: { ...common.supported, 'dynamic-import': false },
+  define: { 'import.meta': 'importMeta' },
+  banner: { js: "(function (require, importMeta) { 'use strict';" },
+  footer: { js: '})' },
+} as const satisfies BuildOptions;
+
 /** Returns the files that were bundled. */
 export async function buildPrograms(checkout: string): Promise<readonly string[]> {
   const key = sourceKey();
   const directory = join(checkout, 'dist', 'programs');
   mkdirSync(directory, { recursive: true });
-  const { outputFiles, metafile } = await build({
-    ...common,
-    absWorkingDir: checkout,
-    entryPoints: Object.entries(programs).map(([out, path]) => ({ in: path, out })),
-    outdir: directory,
-    splitting: true,
-    // V8 scans the whole source at each start, and keeps it in memory.
-    minifyWhitespace: true,
-    lineLimit: 200,
-    // They are in licenses.txt. With one character beyond ASCII, a file is decoded more slowly.
-    legalComments: 'none',
-    write: false,
-  });
+  const entries = Object.entries({ ...programs, node: 'scripts/node.ts' });
+  const entryPoints = entries.map(([out, path]) => ({ in: path, out }));
+  const builds = await Promise.all([
+    build({ ...nodeScript, entryPoints: [programs.node], absWorkingDir: checkout }),
+    build({ ...program, entryPoints, absWorkingDir: checkout, outdir: directory, splitting: true }),
+  ]);
+  const outputFiles = builds.flatMap(({ outputFiles }) => outputFiles);
   // Other programs may start at the same time: they find each file whole.
   for (const { path, contents } of outputFiles) writeWhole(path, contents);
+  const script = join(checkout, nodeBundle.script);
+  writeWhole(join(checkout, nodeBundle.bytecode), bytecodeOf(readFileSync(script), script));
   const pages = dirname(createRequire(import.meta.url).resolve('@fastify/swagger-ui/package.json'));
   cpSync(join(pages, 'static'), join(directory, 'api-docs'), { recursive: true });
   removeOld(directory, new Set(outputFiles.map(({ path }) => path)));
   writeWhole(keyFile, key);
-  return Object.keys(metafile.inputs);
+  return builds.flatMap(({ metafile }) => Object.keys(metafile.inputs));
 }
 
 /** Returns the files that were bundled. */

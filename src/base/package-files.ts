@@ -12,7 +12,7 @@ export const programs = {
   conclave: 'src/cli/conclave.ts',
   'require-node': 'src/cli/program/require-node.ts',
   start: 'scripts/cluster.ts',
-  node: 'scripts/node.ts',
+  node: 'src/main.ts',
   client: 'src/cli/client.ts',
   admin: 'src/cli/admin.ts',
   drill: 'scripts/drill.ts',
@@ -23,6 +23,12 @@ export const programs = {
   'bench-crowd': 'scripts/support/bench/crowd-child.ts',
 } as const;
 export type ProgramName = keyof typeof programs;
+
+/** What the built program `node` runs. */
+export const nodeBundle = {
+  script: 'dist/programs/node-main.js',
+  bytecode: 'dist/programs/node-main.bytecode',
+} as const;
 
 export function packageFile(path: string): string {
   return fileURLToPath(new URL(path, root));

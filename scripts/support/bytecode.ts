@@ -1,0 +1,35 @@
+/** Stores V8's bytecode of a whole script. `module.enableCompileCache` needs Node.js 22, and stores only the functions that have run. */
+import { createHash } from 'node:crypto';
+import { setFlagsFromString } from 'node:v8';
+import { Script } from 'node:vm';
+
+const checksumBytes = 20;
+
+export function bytecodeOf(source: Buffer, filename: string): Buffer {
+  const code = compileWhole(source, filename).createCachedData();
+  return Buffer.concat([checksum(source, code), code]);
+}
+
+/** Null if `stored` is damaged, or was made from another source, by another Node.js or with other flags of V8. */
+export function fromBytecode(source: Buffer, filename: string, stored: Buffer): Script | null {
+  const code = stored.subarray(checksumBytes);
+  if (!checksum(source, code).equals(stored.subarray(0, checksumBytes))) return null;
+  const script = new Script(source.toString(), { filename, cachedData: code });
+  return script.cachedDataRejected === true ? null : script;
+}
+
+/** V8 would otherwise compile each function at its first call. */
+export function compileWhole(source: Buffer, filename: string): Script {
+  setFlagsFromString('--no-lazy');
+  try {
+    return new Script(source.toString(), { filename });
+  } finally {
+    setFlagsFromString('--lazy');
+  }
+}
+
+/** V8 checks only the length of the source, and would run damaged code. */
+function checksum(source: Buffer, code: Buffer): Buffer {
+  const runtime = `${process.version} ${process.platform} ${process.arch}\n`;
+  return createHash('sha1').update(runtime).update(source).update(code).digest();
+}
