@@ -24,6 +24,15 @@ const alone = /^(package\/|cluster\/overload$)/;
 /** These run npm. Others need no extra certificates, which cost each process that they start 0.1 s. */
 const online = /^(package|ops)\//;
 const offlineEnv = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+/**
+ * Most files end before optimized code pays off, so optimizing later and collecting garbage less often save a tenth of their CPU time. Only
+ * Node.js 20 has the first flag. Programs that tests start get none of them.
+ */
+const flags = [
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
+  '--min-semi-space-size=16',
+  '--single-threaded-gc',
+];
 
 interface TestFile extends TestProgram {
   /** E.g. `chat/machine`. */
@@ -85,6 +94,7 @@ const pool = {
   jobs: Number(options.jobs ?? Math.ceil(1.5 * availableParallelism())),
   timeoutMs,
   cwd: checkout,
+  flags,
 };
 await runFiles(
   files.filter(({ name }) => alone.test(name)),

@@ -1,6 +1,7 @@
 /** `npm run verify`: all checks for a commit. Runs every check even when one fails, and changes no files (`npm run fix` does). */
 import '../src/cli/program/require-node.ts';
 import { spawnSync } from 'node:child_process';
+import { availableParallelism } from 'node:os';
 
 interface Check {
   readonly name: string;
@@ -9,10 +10,13 @@ interface Check {
   readonly skipped?: number;
 }
 
+/** Each checker repeats work of the others, so more of them than cores only take time. */
+const tsc = ['npx', 'tsc', '--noEmit', '--checkers', `${Math.min(4, availableParallelism())}`];
+
 const checks: Check[] = [
-  { name: 'types', command: ['npx', 'tsc', '--noEmit'] },
-  { name: 'types of the browser client', command: ['npx', 'tsc', '--noEmit', '--project', 'src/web'] },
-  { name: 'types of the library', command: ['npx', 'tsc', '--noEmit', '--project', 'tsconfig.build.json'] },
+  { name: 'types', command: tsc },
+  { name: 'types of the browser client', command: [...tsc, '--project', 'src/web'] },
+  { name: 'types of the library', command: [...tsc, '--project', 'tsconfig.build.json'] },
   { name: 'lint and format', command: ['npx', 'biome', 'check', '--error-on-warnings', '.'] },
   { name: 'import rules', command: ['node', '--import', 'tsx', 'test/architecture/imports.test.ts'] },
 ];

@@ -130,15 +130,7 @@ t.test('production: nodes load renewed certificates on SIGHUP, without a restart
   const config = JSON.parse(await readFile(cluster.configPath, 'utf8')) as object;
   t.match(config, { profile: 'production' });
   const before = await serialAt(cluster.node(1).httpPort);
-  const admin = [
-    '--import',
-    'tsx',
-    join(checkout, 'src/cli/admin.ts'),
-    'keys',
-    '--renew',
-    '--config',
-    cluster.configPath,
-  ];
+  const admin = [...programArguments('admin'), 'keys', '--renew', '--config', cluster.configPath];
   const child = spawn(process.execPath, admin, { cwd: checkout, stdio: 'ignore' });
   t.equal(
     await new Promise((resolve) => child.once('close', resolve)),

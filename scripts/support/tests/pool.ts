@@ -21,6 +21,8 @@ export interface TestPool {
   readonly jobs: number;
   readonly timeoutMs: number;
   readonly cwd: string;
+  /** For Node.js. */
+  readonly flags: readonly string[];
 }
 
 /** Starts the files in their order. */
@@ -41,10 +43,10 @@ export async function runFiles<File extends TestProgram>(
 async function runFile(
   { program, env }: TestProgram,
   worker: string,
-  { timeoutMs, cwd }: TestPool,
+  { timeoutMs, cwd, flags }: TestPool,
 ): Promise<FileResult> {
   const startedMs = performance.now();
-  const child = spawn(process.execPath, [program], {
+  const child = spawn(process.execPath, [...flags, program], {
     cwd,
     env: { ...env, TAP_TIMEOUT: String(timeoutMs / 1_000), CONCLAVE_TEST_WORKER: worker },
     stdio: ['ignore', 'pipe', 'pipe'],
