@@ -1,8 +1,8 @@
 /** Leaves space for a number after the name. */
 const nameBytes = 240;
 const fallback = 'file';
-/** Device names of Windows, with or without an extension. */
-const reserved = /^(con|prn|aux|nul|conin\$|conout\$|com[0-9¹²³]|lpt[0-9¹²³])(\.|$)/i;
+/** Device names of Windows, with or without an extension. It takes ¹, ² and ³ for digits. */
+const reserved = /^(con|prn|aux|nul|conin\$|conout\$|(com|lpt)[0-9\xb9\xb2\xb3])(\.|$)/i;
 
 /** Makes the name of a received file safe to show, to put into a header and to save on any platform. Drops the path. Never empty. */
 export function safeFileName(given: string): string {

@@ -48,6 +48,7 @@ const letters: Readonly<Record<string, string>> = {
   ð: 'd',
   þ: 'th',
 };
+const foldedLetters = new RegExp(`[${Object.keys(letters).join('')}]`, 'g');
 
 /** A word or a quoted phrase. A single quotation mark starts a phrase only after a minus, since it may mean inches. */
 const typedWords = new RegExp(
@@ -109,7 +110,7 @@ function folded(text: string): string {
     .replaceAll(separators, ' ')
     .toUpperCase()
     .toLowerCase()
-    .replaceAll(/[æœøłđðþ]/g, (letter) => letters[letter] ?? letter);
+    .replaceAll(foldedLetters, (letter) => letters[letter] ?? letter);
 }
 
 function cut(text: string): { readonly marked: ReadonlySet<string>; readonly bare: readonly string[] } {

@@ -52,3 +52,12 @@ t.test('bytecode: the built node uses it, and also runs where it cannot', async 
   rmSync(join(copy, nodeBundle.bytecode));
   t.match(help(), /^from source\nUsage: /, 'without the file');
 });
+
+// The bundler escapes strings, but not regular expressions.
+t.test('bytecode: the source of the node is ASCII, which V8 keeps in half the memory', async (t) => {
+  const lines = readFileSync(join(checkout, nodeBundle.script), 'utf8').split('\n');
+  t.same(
+    lines.filter((line) => /\P{ASCII}/u.test(line)),
+    [],
+  );
+});

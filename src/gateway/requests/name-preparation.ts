@@ -17,7 +17,7 @@ const scripts: readonly RegExp[] = [
   /^[\p{Script=Arabic}\p{M}]+$/u,
   /^[\p{Script=Devanagari}\p{Nd}\p{M}]+$/u,
   /^[\p{Script=Thai}\p{Nd}\p{M}]+$/u,
-  /^[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}ー\p{Nd}]+$/u,
+  /^[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\u30fc\p{Nd}]+$/u,
   /^[\p{Script=Han}\p{Script=Hangul}\p{Nd}]+$/u,
 ];
 
