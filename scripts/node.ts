@@ -5,14 +5,15 @@
 import '../src/cli/program/require-node.ts';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import type { Script } from 'node:vm';
+import { Script } from 'node:vm';
 import { nodeBundle, packageFile } from '../src/base/package-files.ts';
-import { compileWhole, fromBytecode } from './support/bytecode.ts';
+import { fromBytecode } from './support/bytecode.ts';
 
 function load(script: string, bytecode: string): Script {
   const source = readFileSync(script);
   const stored = existsSync(bytecode) ? fromBytecode(source, script, readFileSync(bytecode)) : null;
-  return stored ?? compileWhole(source, script);
+  // Compiling every function here, as the build does, would double the node's memory.
+  return stored ?? new Script(source.toString(), { filename: script });
 }
 
 const run = load(packageFile(nodeBundle.script), packageFile(nodeBundle.bytecode)).runInThisContext();

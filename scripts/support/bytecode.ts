@@ -19,7 +19,7 @@ export function fromBytecode(source: Buffer, filename: string, stored: Buffer): 
 }
 
 /** V8 would otherwise compile each function at its first call. */
-export function compileWhole(source: Buffer, filename: string): Script {
+function compileWhole(source: Buffer, filename: string): Script {
   setFlagsFromString('--no-lazy');
   try {
     return new Script(source.toString(), { filename });

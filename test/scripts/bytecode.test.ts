@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
 import { bytecodeOf, fromBytecode } from '../../scripts/support/bytecode.ts';
@@ -27,14 +27,15 @@ t.test('bytecode: it is not used when a byte is changed or its end is missing', 
   t.same(used, []);
 });
 
-t.test('bytecode: the built node uses it, and also runs where it cannot', async (t) => {
+t.test('bytecode: the built node uses it, and where it cannot, compiles only what runs', async (t) => {
   // Below the checkout, whose native packages it needs.
   const copy = t.testdir({
     'package.json': readFileSync(join(checkout, 'package.json')),
     'spy.cjs': `const vm = require('node:vm');
       const run = vm.Script.prototype.runInThisContext;
       vm.Script.prototype.runInThisContext = function () {
-        console.log(this.cachedDataRejected === false ? 'from bytecode' : 'from source');
+        const isWhole = this.createCachedData().length > ${statSync(join(checkout, nodeBundle.bytecode)).size / 2};
+        console.log(this.cachedDataRejected === false ? 'from bytecode' : isWhole ? 'compiled whole' : 'from source');
         return run.call(this);
       };`,
   });
