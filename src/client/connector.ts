@@ -152,7 +152,7 @@ export class Connector {
 
   #nextDue(): number | null {
     const due = [this.#connectAtMs, this.#leaderMove.dueMs, this.#standby.dueMs(), this.#draining.dueMs];
-    if (this.#candidate !== null) due.push(this.#candidate.handshakeEndMs);
+    if (this.#candidate !== null) due.push(this.#giveUpMs(this.#candidate));
     if (this.#active !== null)
       due.push(nextCheckMs(this.#active, this.#host.waitingSinceMs(), this.#isProbing));
     if (this.#active !== null && this.#candidate === null) due.push(this.#leaderlessDueMs(this.#active));
@@ -216,9 +216,15 @@ export class Connector {
     });
   }
 
+  #giveUpMs(candidate: Link): number {
+    return this.#isProbing && !candidate.isOpen
+      ? this.#standby.openByMs(candidate)
+      : candidate.handshakeEndMs;
+  }
+
   #checkCandidate(now: number): void {
     const candidate = this.#candidate;
-    if (candidate === null || now < candidate.handshakeEndMs) return;
+    if (candidate === null || now < this.#giveUpMs(candidate)) return;
     candidate.close();
     this.#lost(candidate, 'no answer');
   }
@@ -395,7 +401,7 @@ export class Connector {
   #recovered(): void {
     this.#isProbing = false;
     this.#connectAtMs = null;
-    this.#candidate?.close();
+    if (this.#candidate !== null) this.#standby.keep(this.#candidate);
     this.#candidate = null;
     this.#standby.plan();
   }

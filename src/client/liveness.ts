@@ -36,7 +36,8 @@ export function nextCheckMs(
   isProbing: boolean,
 ): number {
   const isBusy = waitingSinceMs !== null;
-  if (pingedMs !== null && isProbing) return pingedMs + timings.silentMs;
+  if (pingedMs !== null && isProbing)
+    return pingedMs + timings.silentMs + slackMs * timings.silentSlackFactor;
   if (pingedMs !== null)
     return (
       pingedMs +

@@ -61,6 +61,12 @@ export class Standby {
     return link;
   }
 
+  /** Takes a connection that turned out not to be needed, if it can serve as the standby; closes it otherwise. */
+  keep(link: Link): void {
+    if (this.#link === null && link.helloSentMs === null) this.#link = link;
+    else link.close();
+  }
+
   lost(link: Link): void {
     const { pool, clock } = this.#options;
     this.#link = null;
@@ -80,7 +86,7 @@ export class Standby {
     const { pool, clock, dial } = this.#options;
     const now = clock.monotonicMs();
     const link = this.#link;
-    if (link !== null && !link.isOpen && now >= this.#openByMs(link)) {
+    if (link !== null && !link.isOpen && now >= this.openByMs(link)) {
       link.close();
       this.lost(link);
     }
@@ -102,7 +108,7 @@ export class Standby {
   /** When to call `work` next. */
   dueMs(): number | null {
     const link = this.#link;
-    const openMs = link === null || link.isOpen ? null : this.#openByMs(link);
+    const openMs = link === null || link.isOpen ? null : this.openByMs(link);
     if (openMs === null || this.#openAtMs === null) return openMs ?? this.#openAtMs;
     return Math.min(openMs, this.#openAtMs);
   }
@@ -111,7 +117,7 @@ export class Standby {
    * Node.js accepts one connection in each turn of its event loop, so the queue of a busy node moves slowly. Connections that are given up
    * stay in it, and the node would reach no others.
    */
-  #openByMs(link: Link): number {
+  openByMs(link: Link): number {
     return link.openByMs + this.#crowd * timings.perConnectionMs.slack * timings.queueSlackFactor;
   }
 }

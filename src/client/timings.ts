@@ -42,7 +42,9 @@ export const timings = {
   perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25 },
   /** Share of `slack` for a client that waits for an answer. */
   busySlackShare: 0.1,
-  /** Multiple of `slack` for what may wait behind the whole crowd: a welcome, and the opening of a standby connection. */
+  /** Multiple of `slack` for `silentMs`, which counts from the ping: above 1, since an idle client waits that long for the pong. */
+  silentSlackFactor: 2,
+  /** Multiple of `slack` for what may wait behind the whole crowd: a welcome, and the opening of a second connection. */
   queueSlackFactor: 4,
 } as const;
 

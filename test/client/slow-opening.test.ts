@@ -94,3 +94,53 @@ t.test('client: in a crowd, waits longer for its standby connection to open, but
   await clock.advance(200_000);
   t.ok(dials() > 2, 'a node that keeps hanging is given up');
 });
+
+/** A client of a crowded node 1, without a standby connection. The other nodes accept no connections. */
+async function crowdedAndAlone(): Promise<World> {
+  const made = world(0, undefined);
+  const { clock, cluster, client } = made;
+  cluster.accounts.set('ann', 'pw');
+  void client.login('ann', 'pw');
+  await clock.advance(1_000);
+  cluster.tellUser('ann', { ev: 'load', connections: 8_192 });
+  await clock.advance(10);
+  for (const node of [2, 3]) {
+    cluster.kill(node);
+    cluster.restart(node);
+    cluster.freeze(node);
+  }
+  await clock.advance(10);
+  return made;
+}
+
+t.test('client: in a crowd, dials once however often its node is slow to answer', async (t) => {
+  const { clock, cluster, client } = await crowdedAndAlone();
+  t.teardown(() => client.close());
+  const before = cluster.dialled.length;
+  for (let round = 0; round < 10; round++) {
+    cluster.freeze(1);
+    const sent = client.send('ann', `message ${round}`);
+    await clock.advance(2_000);
+    cluster.thaw(1);
+    await clock.advance(10);
+    t.equal((await sent).kind, 'receipt');
+  }
+  t.equal(cluster.dialled.length - before, 1);
+  for (const node of [2, 3]) cluster.thaw(node);
+  await clock.advance(10);
+  t.equal(cluster.connected('silent').length, 1, 'that connection is its standby');
+});
+
+t.test('client: in a crowd, keeps a silent connection while it seeks another, but not forever', async (t) => {
+  const { clock, cluster, client, kinds } = await crowdedAndAlone();
+  t.teardown(() => client.close());
+  cluster.freeze(1);
+  await clock.advance(30_000);
+  t.equal(client.node, 1);
+  cluster.thaw(1);
+  await clock.advance(10);
+  t.notOk(kinds.includes('down'));
+  cluster.freeze(1);
+  await clock.advance(33_000);
+  t.equal(client.node, null);
+});
