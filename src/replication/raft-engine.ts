@@ -230,9 +230,9 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     return this.#proposals.propose(command);
   }
 
-  barrier(): Promise<void> {
+  barrier(patienceMs?: number): Promise<void> {
     this.#activity.note();
-    return this.#reads.barrier();
+    return this.#reads.barrier(patienceMs);
   }
 
   status(): EngineStatus {

@@ -323,6 +323,33 @@ t.test('barrier: a read survives a change of leader', async (t) => {
   await cluster.stopAll();
 });
 
+t.test(
+  'barrier: a patient one waits for a leader that is slow to answer, but not in isolation',
+  async (t) => {
+    const cluster = await TestCluster.led(3);
+    const { id, engine } = cluster.followers[0] as TestNode;
+    const outcomeOf = (barrier: Promise<void>) =>
+      barrier.then(
+        () => 'served',
+        () => 'refused',
+      );
+    cluster.network.filter = (_from, _to, _lane, frame) => {
+      const decoded = decodeFrame(frame);
+      return decoded?.kind !== 'raft' || decoded.messages.every(({ type }) => type !== 'MsgReadIndexResp');
+    };
+    const both = Promise.all([engine.barrier(), engine.barrier(60_000)].map(outcomeOf));
+    await cluster.clock.advance(2 * limits.operationMs);
+    cluster.network.filter = () => true;
+    t.strictSame(await cluster.finish(both), ['refused', 'served']);
+
+    cluster.network.isolate(id, 'silent');
+    const startMs = cluster.clock.monotonicMs();
+    t.equal(await cluster.finish(outcomeOf(engine.barrier(60_000))), 'refused');
+    t.ok(cluster.clock.monotonicMs() - startMs < limits.operationMs + 1_000);
+    await cluster.stopAll();
+  },
+);
+
 t.test('leadership transfer: on request and on a clean stop, no proposal fails', async (t) => {
   const cluster = await TestCluster.led(3);
   const first = cluster.led;

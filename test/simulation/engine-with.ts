@@ -9,7 +9,7 @@ export function engineWith(
   return {
     node: engine.node,
     propose: (command, format) => engine.propose(command, format),
-    barrier: () => engine.barrier(),
+    barrier: (patienceMs) => engine.barrier(patienceMs),
     status: () => engine.status(),
     onApplied: (listener) => engine.onApplied(listener),
     onReset: (listener) => engine.onReset(listener),

@@ -29,6 +29,8 @@ import { NativeWatch } from './native-watch.ts';
 
 /** Time limit for the closing handshake. */
 const closeMs = 2_000;
+/** How long a hello waits for a crowded node to catch up. A client that is refused comes back with a handshake, which slows the node further. */
+const crowdHelloMs = 60_000;
 
 export class NativeSession {
   readonly #socket: NativeSocket;
@@ -152,16 +154,17 @@ export class NativeSession {
     this.#context = new ConnectionContext(hello.session, this.#context.address);
     this.#secretHash = hashSecret(hello.secret);
     this.#identify(hello);
+    const { service, counters, flushes } = this.#dependencies;
+    const isCrowded = (): boolean => counters.nativeConnections >= crowdConnections;
     try {
       // Learns of sessions that ended on another node.
-      await this.#dependencies.service.barrier();
+      await (isCrowded() ? service.patientBarrier(crowdHelloMs) : service.barrier());
     } catch (error) {
       this.close(error instanceof CodedError ? error.code : 'INTERNAL');
       return;
     }
-    const { counters, flushes } = this.#dependencies;
     // All clients that arrive during an election get here at once. Welcoming thousands in one turn would delay the heartbeats.
-    if (counters.nativeConnections >= crowdConnections) await flushes.wait(this.#hasRequests);
+    if (isCrowded()) await flushes.wait(this.#hasRequests);
     if (!this.#closed) this.#welcome(hello);
   }
 

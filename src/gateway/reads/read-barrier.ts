@@ -19,10 +19,10 @@ export class ReadBarrier {
     this.#clock = clock;
   }
 
-  /** Rejects with `CodedError` UNAVAILABLE when there is no majority. */
-  async pass(): Promise<void> {
+  /** Rejects with `CodedError` UNAVAILABLE when there is no majority. See `Engine.barrier` for `patienceMs`. */
+  async pass(patienceMs?: number): Promise<void> {
     const begunMs = this.#clock.monotonicMs();
-    await this.#engine.barrier();
+    await this.#engine.barrier(patienceMs);
     this.#knownMs = Math.max(this.#knownMs, begunMs);
   }
 

@@ -179,6 +179,11 @@ export class Service {
     return this.#barrier.passFor(read);
   }
 
+  /** The same, but a node that has a leader waits up to `patienceMs`. */
+  patientBarrier(patienceMs: number): Promise<void> {
+    return this.#barrier.pass(patienceMs);
+  }
+
   #run(context: ConnectionContext, request: ClientRequest, numbering: Numbering | null): Promise<Reply> {
     const barred = scopeFault(context.identity, request.op);
     if (barred !== null) return Promise.resolve(barred);

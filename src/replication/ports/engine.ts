@@ -102,9 +102,10 @@ export interface Engine<Result, Event> {
   propose(command: Uint8Array, format?: number): Promise<Outcome<Result>>;
   /**
    * For linearizable reads: resolves once this node has applied all entries that were committed at the time of the call. Rejects with
-   * `CodedError` UNAVAILABLE within `limits.operationMs` if there is no majority.
+   * `CodedError` UNAVAILABLE within `limits.operationMs` if there is no majority. A longer `patienceMs` is for a node that is only slow: it
+   * holds until the node has known no leader for `limits.operationMs`.
    */
-  barrier(): Promise<void>;
+  barrier(patienceMs?: number): Promise<void>;
   status(): EngineStatus;
   /** Subscribes to events in log order. `listener` must not throw. Returns a function that unsubscribes. */
   onApplied(listener: (applied: AppliedEvents<Event>) => void): () => void;

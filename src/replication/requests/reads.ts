@@ -13,6 +13,8 @@ const SLICE_BARRIERS = 64;
 
 interface Waiter {
   readonly deadlineMs: number;
+  /** Replaces the deadline while there is a leader, or has been one within `limits.operationMs`. */
+  readonly patientUntilMs: number;
   readonly resolve: () => void;
   readonly reject: (error: CodedError) => void;
   /** Called with the read index as soon as it is known. */
@@ -40,6 +42,7 @@ export class Reads {
   #request: { readonly context: Buffer; readonly waiters: Waiter[]; sentMs: number } | null = null;
   /** Waiting until their read index is applied. Indexes ascend. */
   #confirmed: { readonly index: number; readonly waiters: Waiter[] }[] = [];
+  #leaderSeenMs = Number.NEGATIVE_INFINITY;
   #requests = 0;
   #count = 0;
   #closed = false;
@@ -57,21 +60,22 @@ export class Reads {
     return this.#count;
   }
 
-  barrier(): Promise<void> {
-    return this.#wait(this.#options.clock.monotonicMs() + limits.operationMs, null);
+  barrier(patienceMs: number = limits.operationMs): Promise<void> {
+    const nowMs = this.#options.clock.monotonicMs();
+    return this.#wait(nowMs + limits.operationMs, nowMs + patienceMs, null);
   }
 
   /** Reports the cluster's commit index as soon as there is a leader. */
   learnCommitIndex(onIndex: (index: number) => void): void {
     // Rejects only when the engine stops.
-    this.#wait(Number.POSITIVE_INFINITY, onIndex).catch(() => undefined);
+    this.#wait(Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY, onIndex).catch(() => undefined);
   }
 
-  #wait(deadlineMs: number, onIndex: Waiter['onIndex']): Promise<void> {
+  #wait(deadlineMs: number, patientUntilMs: number, onIndex: Waiter['onIndex']): Promise<void> {
     if (this.#closed) return Promise.reject(unavailable());
     if (this.#count >= MAX_WAITING) return Promise.reject(new CodedError('BUSY'));
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ deadlineMs, resolve, reject, onIndex });
+      this.#waiting.push({ deadlineMs, patientUntilMs, resolve, reject, onIndex });
       this.#count++;
       this.#options.wake();
     });
@@ -137,6 +141,7 @@ export class Reads {
   }
 
   tick(nowMs: number): void {
+    if (this.#hasLeader) this.#leaderSeenMs = nowMs;
     const request = this.#request;
     if (request !== null && nowMs - request.sentMs >= RETRY_MS) this.#send();
     this.#waiting = this.#expire(this.#waiting, nowMs);
@@ -151,10 +156,12 @@ export class Reads {
   }
 
   #expire(waiters: Waiter[], nowMs: number): Waiter[] {
-    if (waiters.every((waiter) => waiter.deadlineMs > nowMs)) return waiters;
+    const isLed = nowMs - this.#leaderSeenMs < limits.operationMs;
+    const mayWait = (waiter: Waiter): boolean => (isLed ? waiter.patientUntilMs : waiter.deadlineMs) > nowMs;
+    if (waiters.every(mayWait)) return waiters;
     const left: Waiter[] = [];
     for (const waiter of waiters) {
-      if (waiter.deadlineMs > nowMs) left.push(waiter);
+      if (mayWait(waiter)) left.push(waiter);
       else waiter.reject(unavailable());
     }
     this.#count -= waiters.length - left.length;

@@ -17,7 +17,11 @@ t.test(
       for (const client of crowd) client.close();
     });
     const waiting: (() => void)[] = [];
-    node.engine.barrier = () => new Promise((resolve) => waiting.push(resolve));
+    const patience: (number | undefined)[] = [];
+    node.engine.barrier = (patienceMs?: number) => {
+      patience.push(patienceMs);
+      return new Promise((resolve) => waiting.push(resolve));
+    };
     const hello = { op: 'hello', v: 1, ...credentials };
     for (let count = 0; count < crowdConnections; count++) {
       const client = await NativeClient.open(node.httpPort);
@@ -29,6 +33,11 @@ t.test(
     crowd.push(writer);
     writer.send([hello, { op: 'send', to: 'ann', text: 'hi', n: 3, low: 3 }]);
     await until(() => waiting.length > crowdConnections);
+    t.strictSame(
+      [patience[0], patience.at(-1)],
+      [undefined, 60_000],
+      'only in a crowd is the barrier patient',
+    );
 
     const welcomed = () => crowd.filter(({ received }) => received.some(({ ev }) => ev === 'welcome')).length;
     for (const resolve of waiting) resolve();
