@@ -21,7 +21,7 @@ export interface NodeFootprint {
   readonly cpuPercent: number;
 }
 
-/** Connections and compilers have settled by then, V8 has collected the garbage of the start, and ticks are long. */
+/** Connections and compilers have settled by then, V8 has usually collected the garbage of the start, and ticks are long. */
 const settleMs = 30_000;
 
 export async function measureFootprint(cluster: RealCluster, seconds: number): Promise<Footprint> {
