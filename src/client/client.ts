@@ -24,10 +24,11 @@ import {
 import { Inbox, type MessageHandler } from './inbox.ts';
 import { Listeners } from './listeners.ts';
 import { MessageStream } from './message-stream.ts';
-import type { FileSource, FileTaker, Secrets } from './ports.ts';
+import type { FileSource, FileTaker } from './ports.ts';
 import { RequestQueue } from './request-queue.ts';
 import { ServerPool } from './server-pool.ts';
-import { encodeHello, newSession } from './session.ts';
+import { encodeHello } from './session.ts';
+import { SessionKeeper } from './session-keeper.ts';
 import type { Status, StatusListener } from './status.ts';
 import { timings } from './timings.ts';
 import type { ClientEvent, ClientOptions, EventListener, Outcome, RequestTrace, Session } from './types.ts';
@@ -44,28 +45,17 @@ const transientEvents: ReadonlySet<string> = new Set([
 
 export class Client extends ClientRequests {
   readonly #clock: Clock;
-  readonly #secrets: Secrets;
   readonly #name: string | undefined;
   readonly #connector: Connector;
   readonly #queue: RequestQueue;
   readonly #inbox: Inbox;
   readonly #stream: MessageStream;
   readonly #acknowledger: Acknowledger;
+  readonly #keeper: SessionKeeper;
   readonly #files: FileTransfers | null;
   readonly #statusListeners = new Listeners<Status>();
   readonly #eventListeners = new Listeners<ClientEvent>();
   readonly #wakeTimer: WakeTimer;
-  #session: Session;
-  /** The session is older than this process: the first welcome tells which request numbers are used. */
-  #isAdopted: boolean;
-  #token: string | null;
-  #isEnteringToken = false;
-  #user: string | null = null;
-  /** Logins answered, over all sessions. */
-  #logins = 0;
-  /** Each new connection must subscribe to presence again. */
-  #watch: ClientRequest | null = null;
-  #isReplacingSession = false;
   #isSendScheduled = false;
   readonly #caughtUpWaiters: (() => void)[] = [];
   #isClosed = false;
@@ -75,11 +65,7 @@ export class Client extends ClientRequests {
     const { clock, random, dialer } = options;
     this.#clock = clock;
     this.#wakeTimer = new WakeTimer(clock, (lateMs) => this.#work(lateMs));
-    this.#secrets = options.secrets;
     this.#name = options.name;
-    this.#session = options.session ?? newSession(options.secrets);
-    this.#isAdopted = options.session !== undefined;
-    this.#token = options.token ?? null;
     if (options.onStatus !== undefined) this.#statusListeners.add(options.onStatus);
     this.#queue = new RequestQueue({
       random,
@@ -103,6 +89,16 @@ export class Client extends ClientRequests {
       send: (parts) => this.#connector.send(parts, 'end-of-turn'),
       wake: (atMs) => this.#wake(atMs),
     });
+    this.#keeper = new SessionKeeper(options, {
+      clock,
+      queue: this.#queue,
+      inbox: this.#inbox,
+      acknowledger: this.#acknowledger,
+      request: (request) => void this.request(request),
+      status: (status) => this.#statusListeners.emit(status),
+      ended: () => this.#resolveCaughtUp(),
+      reconnect: () => this.#connector.reconnect(),
+    });
     const pool = new ServerPool(options.nodes, random);
     this.#connector = new Connector({ pool, dialer, clock, random }, this.#host());
     this.#files =
@@ -113,7 +109,7 @@ export class Client extends ClientRequests {
             clock,
             random,
             addresses: () => pool.addressesForBulk(),
-            session: () => this.#session,
+            session: () => this.#keeper.session,
             giveUpMs: options.giveUpMs ?? Number.POSITIVE_INFINITY,
             isClosed: () => this.#isClosed,
             send: (request) => this.sendUploaded(request),
@@ -137,7 +133,7 @@ export class Client extends ClientRequests {
         request,
         this.#clock.monotonicMs(),
         (reply) => {
-          this.#updateSession(request, reply);
+          this.#keeper.answered(request, reply);
           resolve(reply);
         },
         trace,
@@ -201,7 +197,7 @@ export class Client extends ClientRequests {
 
   /** Name of the logged-in user. */
   get user(): string | null {
-    return this.#user;
+    return this.#keeper.user;
   }
 
   /** Number of the connected node. */
@@ -210,7 +206,7 @@ export class Client extends ClientRequests {
   }
 
   get session(): Session {
-    return this.#session;
+    return this.#keeper.session;
   }
 
   /** Log index up to which the handler has received everything: pass it as `after` to resume the session later. Undefined before the first event. */
@@ -238,34 +234,6 @@ export class Client extends ClientRequests {
 
   // ——— requests
 
-  /** Updates the session before the program learns the outcome. */
-  #updateSession(request: ClientRequest, reply: Reply): void {
-    if (reply.kind !== 'receipt') return;
-    if (reply.value.op === 'login') {
-      this.#user = reply.value.user;
-      this.#logins += 1;
-    }
-    if (reply.value.op === 'watch') this.#watch = reply.value.on ? request : null;
-    if ((request.op !== 'logout' && request.op !== 'delete') || this.#isReplacingSession) return;
-    this.#token = null;
-    this.#replaceSession();
-  }
-
-  /** Logs in with the access token before any other request is sent. */
-  #enterToken(token: string): void {
-    if (this.#isEnteringToken) return;
-    this.#isEnteringToken = true;
-    const request = { op: 'enter-token', token } as const;
-    this.#inbox.deliveryBegins();
-    this.#queue.addFirst(request, this.#clock.monotonicMs(), (reply) => {
-      this.#isEnteringToken = false;
-      this.#updateSession(request, reply);
-      if (reply.kind !== 'rejection') return;
-      this.#token = null;
-      this.#statusListeners.emit({ kind: 'token-refused', text: reply.text });
-    });
-  }
-
   #scheduleSend(): void {
     if (this.#isSendScheduled) return;
     this.#isSendScheduled = true;
@@ -285,62 +253,12 @@ export class Client extends ClientRequests {
     if (this.#queue.size > 0) this.#wake(now + timings.busyCheckMs);
   }
 
-  // ——— the session
-
-  /** Replaces the session by a new one, which is not logged in. */
-  #replaceSession(): void {
-    this.#acknowledger.flush();
-    this.#session = newSession(this.#secrets);
-    this.#isAdopted = false;
-    this.#user = null;
-    this.#watch = null;
-    this.#inbox.reset(undefined);
-    this.#acknowledger.reset();
-    this.#isReplacingSession = true;
-    this.#queue.loseSession();
-    this.#isReplacingSession = false;
-    this.#resolveCaughtUp();
-    this.#connector.reconnect();
-  }
-
-  #sessionLost(reason: 'expired' | 'ended'): void {
-    const wasLoggedIn = this.#user !== null;
-    this.#replaceSession();
-    if (wasLoggedIn) this.#statusListeners.emit({ kind: 'session-lost', reason });
-  }
-
-  #welcomed(welcome: Welcome): void {
-    if (this.#isAdopted) {
-      this.#isAdopted = false;
-      // An unknown session may still be opened by a delayed request 1 of the earlier process, which ours would collide with.
-      const isOpen = welcome.user !== null || welcome.highest > 0;
-      if (isOpen) this.#queue.skipNumbers(welcome.highest, this.#clock.wallMs());
-      else if (!this.#queue.hasNumbered) {
-        this.#session = newSession(this.#secrets);
-        this.#connector.reconnect();
-        return;
-      }
-    }
-    if (welcome.user === null && this.#user !== null && !this.#queue.isEnding) {
-      this.#sessionLost('expired');
-      return;
-    }
-    if (welcome.user !== null) {
-      this.#user = welcome.user;
-      this.#inbox.deliveryBegins();
-      if (this.#watch !== null) void this.request(this.#watch);
-      this.#statusListeners.emit({ kind: 'resumed', node: welcome.node, user: welcome.user });
-      this.#acknowledger.resumed();
-    } else if (this.#token !== null) {
-      this.#enterToken(this.#token);
-    }
-    this.#sendQueued();
-  }
+  // ——— the connection
 
   #received(frame: NativeFrame): void {
     if (!('ev' in frame)) {
       const effect = this.#queue.reply(frame, this.#clock.monotonicMs());
-      if (effect === 'expired') this.#sessionLost('expired');
+      if (effect === 'expired') this.#keeper.lost('expired');
       else if (effect === 'unserved') this.#connector.tryAnotherNode();
       this.#scheduleSend();
     } else if (frame.ev === 'message') {
@@ -359,19 +277,21 @@ export class Client extends ClientRequests {
   #emitEvent(event: ClientEvent): void {
     const departs = event.ev === 'group' && (event.kind === 'left' || event.kind === 'removed');
     // After rejoining, the sequence continues behind the messages that were missed.
-    if (departs && event.user === this.#user) this.#inbox.forget(event.conversation);
+    if (departs && event.user === this.#keeper.user) this.#inbox.forget(event.conversation);
     this.#eventListeners.emit(event);
   }
 
   #host(): ConnectorHost {
     return {
-      hello: () => encodeHello(this.#session, this.#inbox.received, this.#name),
-      interrupted: () => (this.#user === null ? [] : this.#queue.interrupted()),
-      loginCount: () => this.#logins,
-      welcomed: (welcome) => this.#welcomed(welcome),
+      hello: () => encodeHello(this.#keeper.session, this.#inbox.received, this.#name),
+      interrupted: () => (this.#keeper.user === null ? [] : this.#queue.interrupted()),
+      loginCount: () => this.#keeper.logins,
+      welcomed: (welcome) => {
+        if (this.#keeper.welcomed(welcome)) this.#sendQueued();
+      },
       disconnected: () => this.#queue.disconnected(this.#clock.monotonicMs()),
       received: (frame) => this.#received(frame),
-      sessionEnded: () => this.#sessionLost('ended'),
+      sessionEnded: () => this.#keeper.lost('ended'),
       status: (status) => this.#statusListeners.emit(status),
       waitingSinceMs: () => this.#queue.oldestSentMs(),
       hasRequests: () => this.#queue.size > 0,

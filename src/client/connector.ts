@@ -12,6 +12,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/prng.ts';
 import type { Part } from '../protocol/compact-frames.ts';
 import type { NativeEvent, NativeFrame, Welcome } from '../protocol/native.ts';
+import { Candidate } from './candidate.ts';
 import type { ConnectorHost } from './connector-host.ts';
 import { DrainingLink } from './draining-link.ts';
 import { LeaderMove } from './leader-move.ts';
@@ -21,7 +22,7 @@ import type { Dialer } from './ports.ts';
 import { Rotation } from './rotation.ts';
 import { backOffMs, type Server, type ServerPool } from './server-pool.ts';
 import { Standby } from './standby.ts';
-import { returnDelayMs, timings } from './timings.ts';
+import { timings } from './timings.ts';
 
 export interface ConnectorOptions {
   readonly pool: ServerPool;
@@ -40,15 +41,12 @@ export class Connector {
   readonly #host: ConnectorHost;
   readonly #rotation: Rotation;
   readonly #standby: Standby;
+  readonly #candidate: Candidate;
   readonly #leaderMove: LeaderMove;
   readonly #draining = new DrainingLink();
   #active: Link | null = null;
-  #candidate: Link | null = null;
-  #connectAtMs: number | null = null;
   #activeSinceMs = 0;
   #shortConnections = 0;
-  /** See `Link.crowd`. */
-  #crowd = 0;
   /** The next connection does not follow a failure. */
   #isPlanned = true;
   /** Delivery must restart from the cursor: accept the next welcome whatever it says. */
@@ -66,11 +64,11 @@ export class Connector {
     this.#host = host;
     this.#rotation = new Rotation(options.random);
     this.#leaderMove = new LeaderMove({ ...options, wake: (atMs) => host.wake(atMs) });
-    this.#standby = new Standby({
-      ...options,
-      dial: (server) => this.#dial(server),
-      wake: (atMs) => host.wake(atMs),
-    });
+    const dial = (server: Server): Link => this.#dial(server);
+    const standby = new Standby({ ...options, dial, wake: (atMs) => host.wake(atMs) });
+    this.#standby = standby;
+    const inUse = (): Server | null => this.#active?.server ?? null;
+    this.#candidate = new Candidate({ ...options, standby, host, dial, inUse });
   }
 
   /** Node number of the active connection. */
@@ -87,7 +85,7 @@ export class Connector {
   }
 
   start(): void {
-    this.#connect();
+    this.#candidate.connect();
   }
 
   /** `now`: without waiting for the end of the turn. */
@@ -99,21 +97,20 @@ export class Connector {
   /** The session changed: presents the new one to the same node. */
   reconnect(): void {
     const server = this.#active?.server;
-    this.#candidate?.close();
+    this.#candidate.take()?.close();
     this.#active?.close();
     this.#draining.close();
     this.#active = null;
-    this.#candidate = null;
     this.#isProbing = false;
     this.#isPlanned = true;
-    if (server === undefined) this.#connect();
-    else this.#dialCandidate(server);
+    if (server === undefined) this.#candidate.connect();
+    else this.#candidate.dial(server);
   }
 
   /** Restarts delivery from the cursor on a new connection, and keeps the old one until then. */
   restartDelivery(): void {
     this.#isRefreshing = true;
-    if (this.#active !== null && this.#candidate === null) this.#dialCandidate(this.#active.server);
+    if (this.#active !== null && this.#candidate.link === null) this.#candidate.dial(this.#active.server);
   }
 
   /** The node cannot serve a request: another one may. */
@@ -125,11 +122,10 @@ export class Connector {
   close(): void {
     this.#closed = true;
     this.#active?.close();
-    this.#candidate?.close();
+    this.#candidate.close();
     this.#standby.close();
     this.#draining.close();
     this.#active = null;
-    this.#candidate = null;
   }
 
   /** `isLate`: this process was held up, so silence proves nothing. Returns when to call again, or null. */
@@ -140,22 +136,27 @@ export class Connector {
     this.#draining.work(now);
     if (this.#active !== null) this.#checkAlive(this.#active, now, isLate);
     if (this.#active !== null) this.#checkLeaderless(this.#active, now);
-    if (this.#connectAtMs !== null && this.#connectAtMs <= now) {
+    if ((this.#candidate.connectAtMs ?? Number.POSITIVE_INFINITY) <= now) {
       // Clear it even while a candidate is tried, whose failure connects again: a deadline that stays due would cause a busy loop.
-      this.#connectAtMs = null;
-      if (this.#needsConnection()) this.#connect();
+      this.#candidate.cancelPlan();
+      if (this.#needsConnection()) this.#candidate.connect();
     }
     if (this.#leaderMove.isDue(now)) this.#moveToLeader(now);
-    this.#standby.work(this.#active?.server ?? null, this.#candidate !== null);
+    this.#standby.work(this.#active?.server ?? null, this.#candidate.link !== null);
     return this.#nextDue();
   }
 
   #nextDue(): number | null {
-    const due = [this.#connectAtMs, this.#leaderMove.dueMs, this.#standby.dueMs(), this.#draining.dueMs];
-    if (this.#candidate !== null) due.push(this.#giveUpMs(this.#candidate));
+    const due = [
+      this.#candidate.connectAtMs,
+      this.#leaderMove.dueMs,
+      this.#standby.dueMs(),
+      this.#draining.dueMs,
+    ];
+    if (this.#candidate.link !== null) due.push(this.#giveUpMs(this.#candidate.link));
     if (this.#active !== null)
       due.push(nextCheckMs(this.#active, this.#host.waitingSinceMs(), this.#isProbing));
-    if (this.#active !== null && this.#candidate === null) due.push(this.#leaderlessDueMs(this.#active));
+    if (this.#active !== null && this.#candidate.link === null) due.push(this.#leaderlessDueMs(this.#active));
     const times = due.filter((time) => time !== null);
     return times.length === 0 ? null : Math.min(...times);
   }
@@ -166,49 +167,10 @@ export class Connector {
     return this.#active === null || this.#active.isClosing || this.#isProbing || this.#isRefreshing;
   }
 
-  #connect(): void {
-    if (this.#closed || this.#candidate !== null) return;
-    this.#connectAtMs = null;
-    const standby = this.#standby.take();
-    if (standby !== null) {
-      this.#setCandidate(standby);
-      return;
-    }
-    const now = this.#clock.monotonicMs();
-    const choice = this.#pool.choose(now, this.#active === null ? [] : [this.#active.server]);
-    if (choice === undefined) return;
-    if (choice.delayMs > 0) this.#planConnect(now + choice.delayMs);
-    else this.#dialCandidate(choice.server);
-  }
-
-  #planConnect(atMs: number): void {
-    this.#connectAtMs = atMs;
-    this.#host.wake(atMs);
-  }
-
-  #dialCandidate(server: Server): void {
-    this.#host.status({ kind: 'connecting', ...server.address });
-    this.#setCandidate(this.#dial(server));
-  }
-
-  #setCandidate(link: Link): void {
-    this.#candidate = link;
-    link.crowd = this.#crowd;
-    if (link.isOpen) this.#sendHello(link);
-    this.#host.wake(link.handshakeEndMs);
-  }
-
-  #sendHello(link: Link): void {
-    link.sendHello(
-      [this.#host.hello(), ...(this.#active === null ? this.#host.interrupted() : [])],
-      this.#host.loginCount(),
-    );
-  }
-
   #dial(server: Server): Link {
     return new Link(server, this.#dialer, this.#clock, {
       opened: (link) => {
-        if (link === this.#candidate) this.#sendHello(link);
+        if (link === this.#candidate.link) this.#candidate.sendHello(link);
         else this.#pool.connected(link.server);
       },
       received: (link, frame) => this.#received(link, frame),
@@ -223,21 +185,21 @@ export class Connector {
   }
 
   #checkCandidate(now: number): void {
-    const candidate = this.#candidate;
+    const candidate = this.#candidate.link;
     if (candidate === null || now < this.#giveUpMs(candidate)) return;
     candidate.close();
     this.#lost(candidate, 'no answer');
   }
 
   #welcomed(link: Link, welcome: Welcome): void {
-    if (link !== this.#candidate) return;
+    if (link !== this.#candidate.link) return;
     if (welcome.user !== null || !link.isBehind(this.#host.loginCount())) {
       this.#activate(link, welcome);
       return;
     }
     // This node does not know yet of a login that was answered on the other connection.
     link.close();
-    this.#dialCandidate(link.server);
+    this.#candidate.dial(link.server);
   }
 
   #activate(link: Link, welcome: Welcome): void {
@@ -245,7 +207,7 @@ export class Connector {
     this.#pool.identify(link.server, welcome.node);
     this.#pool.learn(welcome.nodes);
     this.#pool.connected(link.server);
-    this.#candidate = null;
+    this.#candidate.take();
     link.welcome = welcome;
     link.setLeader(welcome.leader);
     const old = this.#active;
@@ -297,7 +259,7 @@ export class Connector {
 
   #setCrowd(link: Link, connections: number): void {
     if (link !== this.#active) return;
-    this.#crowd = connections;
+    this.#candidate.crowd = connections;
     link.crowd = connections;
     this.#standby.setCrowd(connections);
     this.#planLeaderMove(this.#clock.monotonicMs());
@@ -320,7 +282,7 @@ export class Connector {
       case 'BUSY':
         link.closingCode = code;
         this.#pool.avoid(link.server, now, timings.avoidMs);
-        if (link === this.#active) this.#connectAfter(this.#host.hasRequests() ? 0 : 1);
+        if (link === this.#active) this.#candidate.connectAfter(this.#host.hasRequests() ? 0 : 1);
         return;
       case 'SLOW_READER':
       case 'IDLE':
@@ -341,10 +303,10 @@ export class Connector {
     const now = this.#clock.monotonicMs();
     if (this.#standby.isLink(link)) {
       this.#standby.lost(link);
-    } else if (link === this.#candidate) {
-      this.#candidate = null;
+    } else if (link === this.#candidate.link) {
+      this.#candidate.take();
       this.#pool.failed(link.server, now);
-      if (this.#needsConnection()) this.#connectAfter(link.server.failures);
+      if (this.#needsConnection()) this.#candidate.connectAfter(link.server.failures);
       this.#reportUnreachable(reason);
     } else if (link === this.#active) {
       this.#activeLost(link, reason, now);
@@ -362,14 +324,9 @@ export class Connector {
       now - this.#activeSinceMs < timings.shortConnectionMs ? this.#shortConnections + 1 : 0;
     this.#host.disconnected();
     if (!link.isClosing) this.#host.status({ kind: 'down', node: link.node ?? 0, reason });
-    if (this.#shortConnections > 1) this.#planConnect(now + backOffMs(this.#shortConnections, this.#random));
-    else this.#connectAfter(this.#host.hasRequests() ? 0 : 1);
-  }
-
-  /** In a crowd, waits longer with each failure. */
-  #connectAfter(failures: number): void {
-    if (this.#crowd === 0 || failures === 0) this.#connect();
-    else this.#planConnect(this.#clock.monotonicMs() + returnDelayMs(this.#crowd, failures, this.#random));
+    if (this.#shortConnections > 1)
+      this.#candidate.plan(now + backOffMs(this.#shortConnections, this.#random));
+    else this.#candidate.connectAfter(this.#host.hasRequests() ? 0 : 1);
   }
 
   #reportUnreachable(reason: string): void {
@@ -390,7 +347,7 @@ export class Connector {
         return;
       case 'probe':
         this.#isProbing = true;
-        this.#connect();
+        this.#candidate.connect();
         return;
       case 'dead':
         active.close();
@@ -400,9 +357,9 @@ export class Connector {
 
   #recovered(): void {
     this.#isProbing = false;
-    this.#connectAtMs = null;
-    if (this.#candidate !== null) this.#standby.keep(this.#candidate);
-    this.#candidate = null;
+    this.#candidate.cancelPlan();
+    const unused = this.#candidate.take();
+    if (unused !== null) this.#standby.keep(unused);
     this.#standby.plan();
   }
 
@@ -420,11 +377,11 @@ export class Connector {
   }
 
   #rotate(active: Link, now: number): void {
-    if (this.#candidate !== null || !this.#rotation.begin(now)) return;
+    if (this.#candidate.link !== null || !this.#rotation.begin(now)) return;
     const choice = this.#pool.choose(now, [active.server]);
     if (choice === undefined || choice.server === active.server) return;
-    if (this.#standby.server !== null) this.#connect();
-    else if (choice.delayMs === 0) this.#dialCandidate(choice.server);
+    if (this.#standby.server !== null) this.#candidate.connect();
+    else if (choice.delayMs === 0) this.#candidate.dial(choice.server);
   }
 
   /** Does not return at once to a leader that could not serve. */
@@ -434,8 +391,8 @@ export class Connector {
 
   #moveToLeader(now: number): void {
     const server = this.#leaderMove.begin(this.#active, now);
-    if (server === null || this.#candidate !== null) return;
-    if (this.#standby.server === server) this.#connect();
-    else this.#dialCandidate(server);
+    if (server === null || this.#candidate.link !== null) return;
+    if (this.#standby.server === server) this.#candidate.connect();
+    else this.#candidate.dial(server);
   }
 }

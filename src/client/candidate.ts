@@ -1,0 +1,106 @@
+/** The candidate connection: the standby or a new one, from the decision to connect until its welcome. */
+import type { Clock } from '../base/clock.ts';
+import type { Random } from '../base/prng.ts';
+import type { ConnectorHost } from './connector-host.ts';
+import type { Link } from './link.ts';
+import type { Server, ServerPool } from './server-pool.ts';
+import type { Standby } from './standby.ts';
+import { returnDelayMs } from './timings.ts';
+
+export interface CandidateOptions {
+  readonly pool: ServerPool;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly standby: Standby;
+  readonly host: ConnectorHost;
+  readonly dial: (server: Server) => Link;
+  /** The node of the active connection. */
+  readonly inUse: () => Server | null;
+}
+
+export class Candidate {
+  /** See `Link.crowd`. */
+  crowd = 0;
+  readonly #options: CandidateOptions;
+  #link: Link | null = null;
+  #connectAtMs: number | null = null;
+  #isClosed = false;
+
+  constructor(options: CandidateOptions) {
+    this.#options = options;
+  }
+
+  get link(): Link | null {
+    return this.#link;
+  }
+
+  /** When a planned attempt is due. */
+  get connectAtMs(): number | null {
+    return this.#connectAtMs;
+  }
+
+  /** Takes the standby connection, or dials the best node besides the one in use. Does nothing while a candidate is tried. */
+  connect(): void {
+    if (this.#isClosed || this.#link !== null) return;
+    const { pool, clock, standby, inUse } = this.#options;
+    this.#connectAtMs = null;
+    const link = standby.take();
+    if (link !== null) {
+      this.#try(link);
+      return;
+    }
+    const now = clock.monotonicMs();
+    const active = inUse();
+    const choice = pool.choose(now, active === null ? [] : [active]);
+    if (choice === undefined) return;
+    if (choice.delayMs > 0) this.plan(now + choice.delayMs);
+    else this.dial(choice.server);
+  }
+
+  /** In a crowd, waits longer with each failure. */
+  connectAfter(failures: number): void {
+    const { clock, random } = this.#options;
+    if (this.crowd === 0 || failures === 0) this.connect();
+    else this.plan(clock.monotonicMs() + returnDelayMs(this.crowd, failures, random));
+  }
+
+  plan(atMs: number): void {
+    this.#connectAtMs = atMs;
+    this.#options.host.wake(atMs);
+  }
+
+  cancelPlan(): void {
+    this.#connectAtMs = null;
+  }
+
+  dial(server: Server): void {
+    this.#options.host.status({ kind: 'connecting', ...server.address });
+    this.#try(this.#options.dial(server));
+  }
+
+  /** Call it when the candidate has opened. */
+  sendHello(link: Link): void {
+    const { host, inUse } = this.#options;
+    link.sendHello([host.hello(), ...(inUse() === null ? host.interrupted() : [])], host.loginCount());
+  }
+
+  /** Hands the connection over: it is no longer the candidate. */
+  take(): Link | null {
+    const link = this.#link;
+    this.#link = null;
+    return link;
+  }
+
+  /** No further attempts follow. */
+  close(): void {
+    this.#isClosed = true;
+    this.take()?.close();
+  }
+
+  #try(link: Link): void {
+    this.#link = link;
+    link.crowd = this.crowd;
+    if (link.isOpen) this.sendHello(link);
+    this.#options.host.wake(link.handshakeEndMs);
+  }
+}
