@@ -3,18 +3,10 @@ import { defaultSettings } from '../base/config.ts';
 import { Listeners } from '../base/listeners.ts';
 import { LostEntriesError, type MemberId } from '../raft/index.ts';
 import type { AppliedMark } from '../store/state-store.ts';
-import { Activity } from './activity.ts';
 import type { EngineHandle, EngineOptions } from './engine-options.ts';
+import { EngineParts } from './engine-parts.ts';
 import { engineStatus } from './engine-status.ts';
 import { foundedBy, type Member } from './formats/members.ts';
-import { encodeFrame } from './formats/peer-frames.ts';
-import { Inbox } from './inbox.ts';
-import { Leadership } from './leadership.ts';
-import { Membership } from './membership/membership.ts';
-import { Links } from './peers/links.ts';
-import { GossipBus } from './peers/peer-bus.ts';
-import { PeerStreamRouter } from './peers/peer-stream-router.ts';
-import { StorageReporter } from './peers/storage-reporter.ts';
 import { pollUntil } from './poll-until.ts';
 import type {
   AppliedEvents,
@@ -24,17 +16,12 @@ import type {
   MemberChange,
   Outcome,
 } from './ports/engine.ts';
-import { type RebuildingEngine, StateRebuilder } from './repair/state-rebuilder.ts';
-import { StateVerifier } from './repair/state-verifier.ts';
+import type { RebuildingEngine } from './repair/state-rebuilder.ts';
 import type { AppliedSlice } from './replica/applier.ts';
 import type { CoreStart } from './replica/driver.ts';
 import { type KeptLog, observerCore, recoverCore, writeFounding } from './replica/recovery.ts';
 import { Replica } from './replica/replica.ts';
-import { Proposals } from './requests/proposals.ts';
-import { Reads } from './requests/reads.ts';
-import { Scheduler } from './scheduler.ts';
 import { markUnusable } from './storage/data-directory.ts';
-import { DiskSpaceMonitor } from './storage/disk-space.ts';
 import { lostError, removedError } from './storage/identity.ts';
 
 export type { EngineHandle, EngineOptions };
@@ -49,33 +36,18 @@ export function createEngine<Result, Event>(
   const engine = new RaftEngine(options);
   return {
     engine,
-    bus: engine.bus,
-    streams: engine.streams,
+    bus: engine.parts.bus,
+    streams: engine.parts.streams,
     start: () => engine.start(),
-    counters: () => Object.fromEntries(engine.dropped),
+    counters: () => Object.fromEntries(engine.parts.dropped),
   };
 }
 
 class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngine {
   readonly node: number;
-  readonly bus: GossipBus;
-  readonly streams: PeerStreamRouter;
-  /** Dropped frames and messages, by reason. */
-  readonly dropped = new Map<string, number>();
+  readonly parts: EngineParts<Result, Event>;
   readonly #options: EngineOptions<Result, Event>;
   readonly #self: MemberId;
-  readonly #links = new Links();
-  readonly #scheduler: Scheduler;
-  readonly #activity: Activity;
-  readonly #leadership: Leadership;
-  readonly #proposals: Proposals<Result>;
-  readonly #reads: Reads;
-  readonly #diskSpace: DiskSpaceMonitor;
-  readonly #rebuilder: StateRebuilder;
-  readonly #verifier: StateVerifier;
-  readonly #membership: Membership;
-  readonly #inbox: Inbox;
-  readonly #storageReporter: StorageReporter;
   readonly #onApplied = new Listeners<[applied: AppliedEvents<Event>]>();
   readonly #onReset = new Listeners<[index: number]>();
   readonly #onMembers = new Listeners<[]>();
@@ -84,9 +56,6 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   readonly onReset: Engine<Result, Event>['onReset'] = (listener) => this.#onReset.add(listener);
   readonly onMembers: Engine<Result, Event>['onMembers'] = (listener) => this.#onMembers.add(listener);
   readonly onLeader: Engine<Result, Event>['onLeader'] = (listener) => this.#onLeader.add(listener);
-  readonly #countDropped = (reason: string): void => {
-    this.dropped.set(reason, (this.dropped.get(reason) ?? 0) + 1);
-  };
   /** Null while this node takes no part. */
   #replica: Replica<Result, Event> | null = null;
   #phase: 'new' | 'running' | 'stopping' | 'stopped' = 'new';
@@ -95,102 +64,17 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   #startCommitIndex: number | null = null;
 
   constructor(options: EngineOptions<Result, Event>) {
-    const { node, clock, random, transport, identity, timings = defaultSettings.timings } = options;
-    this.node = node;
+    this.node = options.node;
     this.#options = options;
-    const self = identity.incarnation;
-    this.#self = self;
-    const links = this.#links;
-    const bootId = random.below(2 ** 32);
-    const replica = (): Replica<Result, Event> | null => this.#replica;
-    const directory = (): Replica<Result, Event>['directory'] | null => this.#replica?.directory ?? null;
-    const wake = (): void => this.#scheduler.wake();
-    const fatal = (error: unknown): void => this.fatal(error);
-    this.#activity = new Activity({
-      self,
-      clock,
-      timings,
-      replica,
-      waiting: () => this.#waiting,
-      askLeader: () => void this.barrier().catch(() => undefined),
-      onActive: () => this.#scheduler.endLongTick(),
-    });
-    this.#scheduler = new Scheduler({
-      clock,
-      tickMs: timings.tickMs,
-      defer: options.defer,
-      onWake: () => this.#guard(() => this.#run()),
-      onTick: () => this.#guard(() => this.#tick()),
-      isIdle: () => this.#activity.isIdle,
-    });
-    this.bus = new GossipBus(links, transport);
-    this.#storageReporter = new StorageReporter(transport, links, this.#countDropped);
-    this.streams = new PeerStreamRouter(transport, replica);
-    const onChange = (leader: number | null): void => this.#onLeader.notify(leader);
-    this.#leadership = new Leadership({ node, self, clock, links, replica, onChange });
-    this.#proposals = new Proposals<Result>({
-      member: self,
-      bootId,
-      clock,
-      route: () => this.#leadership.route(),
-      append: (proposals) => this.#replica?.append(proposals) ?? false,
-      forward: (to, term, proposals) =>
-        transport.send(to, 'bulk', encodeFrame({ kind: 'propose', term, bootId, proposals })),
-      isLowOnSpace: () => this.#diskSpace.isMajorityLow,
-      wake,
-    });
-    this.#reads = new Reads({ member: self, bootId, clock, replica, wake });
-    this.#diskSpace = new DiskSpaceMonitor({
-      ...options,
-      self,
-      directory,
-      isLeader: () => this.#leadership.leader === node,
-      transferLeader: (mayLead) => this.#replica?.transferToHealthy(mayLead),
-      report: (isLowOnSpace) => this.#storageReporter.update({ isLowOnSpace }),
-    });
-    this.#rebuilder = new StateRebuilder({ ...options, links, engine: this });
-    this.#verifier = new StateVerifier({
-      ...options,
-      self,
-      links,
-      directory,
-      rebuilder: this.#rebuilder,
-      leader: () => this.#leadership.leader,
-      handOver: () => this.handOver(),
-      barrier: () => this.barrier(),
-      fatal,
-    });
-    this.#membership = new Membership({
-      ...options,
-      incarnation: self,
-      bootId,
-      nodes: options.cluster.nodes,
-      links,
-      timings,
-      activity: this.#activity,
-      replica,
-      directory: () => directory() ?? this.#rebuilder.directory,
-      route: () => this.#leadership.route(),
+    this.#self = options.identity.incarnation;
+    this.parts = new EngineParts(options, {
+      engine: this,
+      replica: () => this.#replica,
+      run: () => this.#guard(() => this.#run()),
+      tick: () => this.#guard(() => this.#tick()),
       join: (how, members) => this.#join(how, members),
       observe: (leader) => this.#observe(leader),
-      fatal,
-      countDropped: this.#countDropped,
-    });
-    this.#inbox = new Inbox({
-      bootId,
-      links,
-      transport,
-      replica,
-      proposals: this.#proposals,
-      membership: this.#membership,
-      activity: this.#activity,
-      bus: this.bus,
-      diskSpace: this.#diskSpace,
-      verifier: this.#verifier,
-      rebuilder: this.#rebuilder,
-      storageReporter: this.#storageReporter,
-      wake,
-      countDropped: this.#countDropped,
+      leaderChanged: (leader) => this.#onLeader.notify(leader),
     });
   }
 
@@ -200,24 +84,24 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     if (identity.lost !== null) throw lostError(this.node, identity.lost);
     const found = await recoverCore(this.#options);
     if (isLoaded !== true) await machine.load(store.rows(), store.mark?.clusterMs ?? 0);
-    transport.onFrame((from, _lane, frame) => this.#guard(() => this.#inbox.receive(from, frame)));
-    transport.onLink((peer, up) => this.#guard(() => this.#inbox.linkChanged(peer, up)));
-    transport.onStream((from, request) => this.streams.serve(from, request));
+    transport.onFrame((from, _lane, frame) => this.#guard(() => this.parts.inbox.receive(from, frame)));
+    transport.onLink((peer, up) => this.#guard(() => this.parts.inbox.linkChanged(peer, up)));
+    transport.onStream((from, request) => this.parts.streams.serve(from, request));
     transport.setPeers(cluster.nodes.filter(({ id }) => id !== this.node));
     this.#phase = 'running';
     store.watch({
-      damaged: (damage) => this.#verifier.reportDamage(damage),
+      damaged: (damage) => this.parts.verifier.reportDamage(damage),
       failed: (error) => this.fatal(error),
       digest: (index, digest) => {
-        this.#verifier.compare(this.#self, index, digest);
-        this.#storageReporter.update({ digest: { index, digest } });
+        this.parts.verifier.compare(this.#self, index, digest);
+        this.parts.storageReporter.update({ digest: { index, digest } });
       },
     });
-    this.#rebuilder.start(found, discarded?.message ?? null);
-    this.#diskSpace.start();
+    this.parts.rebuilder.start(found, discarded?.message ?? null);
+    this.parts.diskSpace.start();
     await transport.start();
-    this.#scheduler.start();
-    this.#membership.admission.evaluate();
+    this.parts.scheduler.start();
+    this.parts.membership.admission.evaluate();
   }
 
   propose(command: Uint8Array, format = 1): Promise<Outcome<Result>> {
@@ -226,13 +110,13 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       return Promise.resolve({ kind: 'refused', code: 'UNAVAILABLE' });
     }
     // While a proposal waits, the node is active, and the messages about it keep it so.
-    if (this.#proposals.waiting === 0) this.#activity.note();
-    return this.#proposals.propose(command);
+    if (this.parts.proposals.waiting === 0) this.parts.activity.note();
+    return this.parts.proposals.propose(command);
   }
 
   barrier(patienceMs?: number): Promise<void> {
-    this.#activity.note();
-    return this.#reads.barrier(patienceMs);
+    this.parts.activity.note();
+    return this.parts.reads.barrier(patienceMs);
   }
 
   status(): EngineStatus {
@@ -242,30 +126,30 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       self: this.#self,
       nodes: cluster.nodes,
       replica: this.#replica,
-      leader: this.#leadership.leader,
+      leader: this.parts.leadership.leader,
       startCommitIndex: this.#startCommitIndex,
-      links: this.#links,
+      links: this.parts.links,
       transport,
-      admission: this.#membership.admission,
-      rebuilder: this.#rebuilder,
-      verifier: this.#verifier,
-      diskSpace: this.#diskSpace,
+      admission: this.parts.membership.admission,
+      rebuilder: this.parts.rebuilder,
+      verifier: this.parts.verifier,
+      diskSpace: this.parts.diskSpace,
     });
   }
 
   changeMembers(change: MemberChange, tag?: string): Promise<ChangeOutcome> {
-    this.#activity.note();
-    return this.#membership.change(change, tag);
+    this.parts.activity.note();
+    return this.parts.membership.change(change, tag);
   }
 
   transferLeader(node: number | null): Promise<ChangeOutcome> {
-    this.#activity.note();
-    return this.#membership.transferLeader(node);
+    this.parts.activity.note();
+    return this.parts.membership.transferLeader(node);
   }
 
   handOver(): Promise<boolean> {
-    this.#activity.note();
-    return this.#leadership.handOver();
+    this.parts.activity.note();
+    return this.parts.leadership.handOver();
   }
 
   stop(): Promise<void> {
@@ -277,10 +161,10 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     const { clock, transport, store, log } = this.#options;
     const wasStarted = this.#phase === 'running';
     this.#phase = 'stopping';
-    this.#proposals.refuseNew();
+    this.parts.proposals.refuseNew();
     if (wasStarted) {
       await this.handOver();
-      await pollUntil(clock, () => this.#proposals.waiting === 0, SETTLE_TIMEOUT_MS);
+      await pollUntil(clock, () => this.parts.proposals.waiting === 0, SETTLE_TIMEOUT_MS);
     }
     await this.#cease();
     await transport.stop();
@@ -302,13 +186,13 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   /** Ends all work and answers all callers. Never rejects. */
   async #cease(): Promise<void> {
     this.#phase = 'stopped';
-    this.#scheduler.stop();
-    this.#proposals.close();
-    this.#reads.close();
-    this.#membership.close();
-    this.#diskSpace.stop();
-    this.#rebuilder.stop();
-    this.#verifier.stop();
+    this.parts.scheduler.stop();
+    this.parts.proposals.close();
+    this.parts.reads.close();
+    this.parts.membership.close();
+    this.parts.diskSpace.stop();
+    this.parts.rebuilder.stop();
+    this.parts.verifier.stop();
     await this.#replica?.stop();
   }
 
@@ -321,25 +205,20 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     }
   }
 
-  /** Requests without an answer. */
-  get #waiting(): number {
-    return this.#proposals.waiting + this.#reads.waiting + this.#membership.waiting;
-  }
-
   #run(): void {
-    this.#proposals.flush();
-    this.#reads.flush();
+    this.parts.proposals.flush();
+    this.parts.reads.flush();
     this.#replica?.run();
-    this.#leadership.update();
+    this.parts.leadership.update();
   }
 
   #tick(): void {
     const nowMs = this.#options.clock.monotonicMs();
     this.#replica?.tick(nowMs);
-    this.#reads.tick(nowMs);
-    this.#proposals.expire(nowMs);
-    this.#membership.tick(nowMs);
-    this.#leadership.tick();
+    this.parts.reads.tick(nowMs);
+    this.parts.proposals.expire(nowMs);
+    this.parts.membership.tick(nowMs);
+    this.parts.leadership.tick();
   }
 
   #join(how: 'found' | 'adopt', members: readonly Member[]): void {
@@ -369,18 +248,18 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
         ...this.#options,
         timings,
         compaction,
-        diskSpace: this.#diskSpace,
-        links: this.#links,
-        activity: this.#activity,
-        isAwaited: () => this.#waiting > 0 || (this.#options.hasReaders?.(this.node) ?? true),
-        isOwn: (tag) => this.#proposals.isOwn(tag),
+        diskSpace: this.parts.diskSpace,
+        links: this.parts.links,
+        activity: this.parts.activity,
+        isAwaited: () => this.parts.waiting > 0 || (this.#options.hasReaders?.(this.node) ?? true),
+        isOwn: (tag) => this.parts.proposals.isOwn(tag),
         ports: {
           applied: (slice) => this.#applied(slice),
-          reads: (states) => this.#reads.answered(states),
+          reads: (states) => this.parts.reads.answered(states),
           leadershipChanged: () => this.#leadershipChanged(),
           membersChanged: () => this.membersChanged(),
           replaced: (mark) => this.#stateReplaced(mark),
-          wake: () => this.#scheduler.wake(),
+          wake: () => this.parts.scheduler.wake(),
           fatal: (error) => this.fatal(error),
         },
       },
@@ -388,32 +267,32 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     );
     this.#replica.start();
     this.membersChanged();
-    this.#reads.learnCommitIndex((index) => {
+    this.parts.reads.learnCommitIndex((index) => {
       this.#startCommitIndex = index;
     });
   }
 
   #applied({ index, term, proposals, events }: AppliedSlice<Result, Event>): void {
     if (events.length > 0) this.#onApplied.notify({ index, events });
-    this.#proposals.applied(proposals, term);
-    this.#reads.applied();
+    this.parts.proposals.applied(proposals, term);
+    this.parts.reads.applied();
   }
 
   #leadershipChanged(): void {
-    this.#reads.leaderChanged();
-    this.#proposals.leaderChanged();
-    this.#membership.leaderChanged();
-    this.#leadership.update();
+    this.parts.reads.leaderChanged();
+    this.parts.proposals.leaderChanged();
+    this.parts.membership.leaderChanged();
+    this.parts.leadership.update();
   }
 
   #stateReplaced({ index, term }: AppliedMark): void {
-    this.#proposals.snapshotInstalled(term);
+    this.parts.proposals.snapshotInstalled(term);
     this.#onReset.notify(index);
-    this.#reads.applied();
+    this.parts.reads.applied();
   }
 
   membersChanged(): void {
-    this.#membership.admission.membersChanged();
+    this.parts.membership.admission.membersChanged();
     this.#onMembers.notify();
   }
 
@@ -430,8 +309,8 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   }
 
   stateRebuilt(mark: AppliedMark): void {
-    this.#verifier.reset();
-    this.#storageReporter.update({ digest: null });
+    this.parts.verifier.reset();
+    this.parts.storageReporter.update({ digest: null });
     this.#guard(() => this.#stateReplaced(mark));
   }
 }
