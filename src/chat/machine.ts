@@ -29,7 +29,6 @@ import type {
   ConversationId,
   DeliveryReceipt,
   NamedAccount,
-  ReceiptData,
   Result,
   SessionId,
 } from './vocabulary/types.ts';
@@ -306,14 +305,6 @@ export class ChatMachine implements ChatView {
 
   receiptsOf(account: AccountId): readonly DeliveryReceipt[] {
     return this.#tables.senders.dueOf(account);
-  }
-
-  allReceiptsOf(account: AccountId): readonly ReceiptData[] {
-    return this.#tables.senders.receiptsOf(account);
-  }
-
-  sentBy(account: AccountId): number {
-    return this.#tables.senders.sentBy(account);
   }
 
   directConversation(a: AccountId, b: AccountId): ConversationId {

@@ -108,7 +108,11 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
 
 export function freezeTables(tables: Tables): FrozenState {
   const retention = tables.retention.copy();
+  const disabled = tables.disabled.frozen();
   return {
+    ...tables.senders.frozen(),
+    profileOf: tables.profiles.frozen(),
+    isDisabled: (account) => disabled(account) !== undefined,
     ...tables.conversations.frozen(retention),
     amended: tables.amendments.frozen(),
     threadsIn: tables.threads.frozen(),

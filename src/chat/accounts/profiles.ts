@@ -52,6 +52,11 @@ export class Profiles implements ProfilesView {
     );
   }
 
+  /** Later changes do not affect it. */
+  frozen(): (account: AccountId) => ProfileData | undefined {
+    return this.#profiles.frozen();
+  }
+
   setStatus(account: AccountId, status: Omit<ProfileData, 'account' | 'picture'>): void {
     this.#profiles.put({ ...this.of(account), ...status });
   }

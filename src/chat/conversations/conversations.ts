@@ -16,7 +16,7 @@ import {
   lobbyId,
 } from './conversation.ts';
 import { type DirectBounds, DirectConversations, type Fronts } from './direct-conversations.ts';
-import { frozenConversations } from './frozen-conversations.ts';
+import { frozenGroups, frozenLobby } from './frozen-conversations.ts';
 import { Groups } from './groups.ts';
 import type { Members } from './members.ts';
 
@@ -93,8 +93,8 @@ export class Conversations {
   /** `fronts`: a copy that later changes do not affect. */
   frozen(fronts: Fronts): Pick<FrozenState, 'groups' | 'lobby' | 'directs'> {
     return {
-      groups: frozenConversations(this.#groups.inOrder()),
-      lobby: frozenConversations([this.#lobby]).at(0),
+      groups: frozenGroups(this.#groups.inOrder()),
+      lobby: frozenLobby(this.#lobby),
       directs: this.#direct.frozen(fronts),
     };
   }

@@ -1,10 +1,10 @@
 import { assert } from '../../base/assert.ts';
-import type { FrozenConversation, FrozenList } from '../vocabulary/frozen-state.ts';
+import type { FrozenConversation, FrozenList, FrozenLobby } from '../vocabulary/frozen-state.ts';
 import type { Group, Lobby } from './conversation.ts';
 
 /** A copy of groups with their cursors. It is made in one turn, which takes no time for each member. */
-export function frozenConversations(conversations: readonly (Group | Lobby)[]): FrozenList {
-  const copies = conversations.map(({ id, firstSequence, lastSequence, memberRows }) => ({
+export function frozenGroups(groups: readonly Group[]): FrozenList {
+  const copies = groups.map(({ id, firstSequence, lastSequence, memberRows }) => ({
     id,
     firstSequence,
     lastSequence,
@@ -18,4 +18,9 @@ export function frozenConversations(conversations: readonly (Group | Lobby)[]): 
       return { ...conversation, memberships: members.all() };
     },
   };
+}
+
+export function frozenLobby({ id, firstSequence, lastSequence, memberRows }: Lobby): FrozenLobby {
+  const readers = memberRows.copy();
+  return { id, firstSequence, lastSequence, membership: (account) => readers.get(account) };
 }

@@ -6,6 +6,7 @@ import { limits } from '../../base/limits.ts';
 import { NumberTable } from '../../base/number-table.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import { encodeCounter, encodeReceipt, rowPrefix } from '../rows/row-codec.ts';
+import type { FrozenState } from '../vocabulary/frozen-state.ts';
 import type { AccountId, ConversationId, DeliveryReceipt, ReceiptData } from '../vocabulary/types.ts';
 
 class Counter implements Row {
@@ -79,13 +80,22 @@ export class Senders {
   }
 
   sentBy(account: AccountId): number {
-    const position = this.#sent.positionOf(account);
-    return position < 0 ? 0 : this.#sent.get(position, 0);
+    return countIn(this.#sent, account);
   }
 
-  /** Sorted by number. */
-  receiptsOf(account: AccountId): readonly ReceiptData[] {
-    return [...(this.#receipts.get(account)?.values() ?? [])].sort((a, b) => a.number - b.number);
+  /** Later changes do not affect it. */
+  frozen(): Pick<FrozenState, 'sentBy' | 'receiptsOf'> {
+    const sent = this.#sent.copy();
+    const receipts = new Map<AccountId, readonly ReceiptData[]>();
+    for (const [account, own] of this.#receipts)
+      receipts.set(
+        account,
+        Array.from(own.values(), (receipt) => ({ ...receipt })),
+      );
+    return {
+      sentBy: (account) => countIn(sent, account),
+      receiptsOf: (account) => receipts.get(account)?.toSorted((a, b) => a.number - b.number) ?? [],
+    };
   }
 
   isWaitedFor(conversation: ConversationId, sequence: number): boolean {
@@ -213,6 +223,11 @@ export class Senders {
     if (waiting?.get(receipt.sequence) === receipt) waiting.delete(receipt.sequence);
     if (waiting?.size === 0) this.#waiting.delete(receipt.conversation);
   }
+}
+
+function countIn(sent: NumberTable, account: AccountId): number {
+  const position = sent.positionOf(account);
+  return position < 0 ? 0 : sent.get(position, 0);
 }
 
 const none: readonly DeliveryReceipt[] = [];

@@ -105,6 +105,13 @@ export class Table<Id extends string | number, Data> {
     for (const { data } of this.#rows.values()) yield data;
   }
 
+  /** Returns a version of `get` that later changes do not affect. */
+  frozen(): (id: Id) => Data | undefined {
+    const copy = new Map<Id, Data>();
+    for (const [id, { data }] of this.#rows) copy.set(id, data);
+    return (id) => copy.get(id);
+  }
+
   /** Inserts or replaces. A replaced row keeps its position. */
   put(data: Data): void {
     this.#changes.put(this.#insert(data));

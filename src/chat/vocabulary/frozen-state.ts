@@ -1,10 +1,10 @@
-/** The conversations at one log index, for readers that take many turns. Later entries do not affect them. */
+/** The state at one log index, for readers that take many turns. Later entries do not affect them. */
 import type { AmendedMessage } from './amendment-types.ts';
 import type { ConversationDetails } from './group-types.ts';
-import type { Preferences } from './profile-types.ts';
+import type { Preferences, ProfileData } from './profile-types.ts';
 import type { RetentionData } from './retention-types.ts';
 import type { Thread } from './thread-types.ts';
-import type { AccountId, ConversationId, MembershipData } from './types.ts';
+import type { AccountId, ConversationId, MembershipData, ReceiptData } from './types.ts';
 
 export interface FrozenConversation {
   readonly id: ConversationId;
@@ -12,6 +12,21 @@ export interface FrozenConversation {
   readonly lastSequence: number;
   /** Those of a group are in order of joining. */
   readonly memberships: readonly MembershipData[];
+}
+
+/** Everybody can be a reader, so they are not listed. */
+export interface FrozenLobby extends Omit<FrozenConversation, 'memberships'> {
+  membership(account: AccountId): MembershipData | undefined;
+}
+
+/** What belongs to accounts, besides their own rows. */
+export interface FrozenAccountDetails {
+  sentBy(account: AccountId): number;
+  /** Also of messages that are not delivered yet. Sorted by number. */
+  receiptsOf(account: AccountId): readonly ReceiptData[];
+  /** Undefined if nothing was ever set. */
+  profileOf(account: AccountId): ProfileData | undefined;
+  isDisabled(account: AccountId): boolean;
 }
 
 /** Decodes a conversation each time it is asked for. */
@@ -27,10 +42,10 @@ export interface FrozenDirects {
   byId(id: ConversationId): FrozenConversation;
 }
 
-export interface FrozenState {
+export interface FrozenState extends FrozenAccountDetails {
   /** In the order of `ChatView.groups`. */
   readonly groups: FrozenList;
-  readonly lobby: FrozenConversation;
+  readonly lobby: FrozenLobby;
   readonly directs: FrozenDirects;
   amended(conversation: ConversationId, sequence: number): AmendedMessage | undefined;
   /** Sorted by root. */

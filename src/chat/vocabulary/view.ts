@@ -19,7 +19,6 @@ import type {
   DeliveryReceipt,
   MembershipData,
   NamedAccount,
-  ReceiptData,
   SessionId,
 } from './types.ts';
 
@@ -85,7 +84,7 @@ export interface ChatView {
   retentionOf(conversation: ConversationId): RetentionData | undefined;
   /** Whether `retain` would change something. */
   isRetentionDue(conversation: ConversationId, defaultMs: number | null, clusterMs: number): boolean;
-  /** Takes time for each group and member, and memory for them and for what changes later. */
+  /** Takes time for each group, profile and receipt, and memory for them and for what changes later. */
   frozen(): FrozenState;
   groupByName(name: string): GroupView | undefined;
   /** The same, without groups that are hidden from the account. */
@@ -98,10 +97,6 @@ export interface ChatView {
   membersInOrder(group: ConversationId): readonly AccountId[];
   /** Delivered and not yet confirmed by the sender, sorted by number. */
   receiptsOf(account: AccountId): readonly DeliveryReceipt[];
-  /** Includes receipts of messages that are not delivered yet. */
-  allReceiptsOf(account: AccountId): readonly ReceiptData[];
-  /** Number of messages that the account has sent. */
-  sentBy(account: AccountId): number;
   readonly files: FilesView;
   readonly imports: ImportsView;
   readonly details: DetailsView;

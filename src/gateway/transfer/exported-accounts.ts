@@ -1,4 +1,5 @@
 /** The accounts of an export: members and bearers by their UUID, deleted accounts and guests by a number in order of appearance. */
+import type { FrozenAccountDetails } from '../../chat/vocabulary/frozen-state.ts';
 import type { ProfileData } from '../../chat/vocabulary/profile-types.ts';
 import type { Account, AccountId, ReceiptData } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
@@ -7,15 +8,13 @@ import type { ExportLine } from './file-exporter.ts';
 
 export class ExportedAccounts {
   /** Those that differ from the default. */
-  profiles: ProfileData[] = [];
-  receipts: ReceiptData[] = [];
+  readonly profiles: ProfileData[] = [];
+  readonly receipts: ReceiptData[] = [];
   /** Sorted by name, with guests. */
   readonly #accounts: Iterable<Account>;
-  /** Parallel to `#accounts`. */
-  readonly #sent: readonly number[];
+  readonly #details: FrozenAccountDetails;
   /** Of the exported accounts, in their order. */
   readonly #uuids: string[] = [];
-  readonly #disabled = new Set<AccountId>();
   readonly #formerUuids = new Map<AccountId, string>();
   readonly #positions = new Map<AccountId, number>();
   /** Numbers of deleted accounts, from 1. */
@@ -24,15 +23,9 @@ export class ExportedAccounts {
   #oldest = { id: Number.POSITIVE_INFINITY, uuid: '' };
 
   /** Copies what later entries could change. */
-  constructor(view: ChatView) {
+  constructor(view: ChatView, details: FrozenAccountDetails) {
     this.#accounts = view.accounts();
-    this.#sent = view.accountNames().map(({ id }) => view.sentBy(id));
-    for (const { id } of view.accountNames()) {
-      const profile = view.profiles.of(id);
-      if (!isDefault(profile)) this.profiles.push(profile);
-      if (view.isDisabled(id)) this.#disabled.add(id);
-      for (const receipt of view.allReceiptsOf(id)) this.receipts.push({ ...receipt });
-    }
+    this.#details = details;
     for (const { account: id, uuid } of view.formerAccounts()) {
       this.#formerUuids.set(id, uuid);
       if (id < this.#oldest.id) this.#oldest = { id, uuid };
@@ -45,12 +38,14 @@ export class ExportedAccounts {
 
   /** Also decodes and indexes the accounts, which would prolong the first turn: read all lines before using anything else. */
   *lines(): Generator<ExportLine, void, void> {
-    const sentCounts = this.#sent.values();
+    const details = this.#details;
     for (const { id, kind, uuid, name, displayName, email, passwordHash, createdMs } of this.#accounts) {
-      const sent = sentCounts.next().value ?? 0;
       if (kind === 'guest') continue;
       this.#positions.set(id, this.#uuids.push(uuid) - 1);
       if (id < this.#oldest.id) this.#oldest = { id, uuid };
+      const profile = details.profileOf(id);
+      if (profile !== undefined && !isDefault(profile)) this.profiles.push(profile);
+      for (const receipt of details.receiptsOf(id)) this.receipts.push(receipt);
       yield {
         kind: 'account',
         account: uuid,
@@ -60,12 +55,15 @@ export class ExportedAccounts {
         email,
         passwordHash,
         createdMs,
-        sent,
-        ...(this.#disabled.has(id) ? { disabled: true } : {}),
+        sent: details.sentBy(id),
+        ...(details.isDisabled(id) ? { disabled: true } : {}),
       };
     }
-    this.profiles = this.profiles.filter(({ account }) => this.has(account));
-    this.receipts = this.receipts.filter(({ from }) => this.has(from));
+  }
+
+  /** In the order of names. */
+  ids(): Iterable<AccountId> {
+    return this.#positions.keys();
   }
 
   has(account: AccountId): boolean {

@@ -60,7 +60,7 @@ export class Exporter {
     this.#files = files;
     this.#clock = clock;
     this.#state = view.frozen();
-    this.#accounts = new ExportedAccounts(view);
+    this.#accounts = new ExportedAccounts(view, this.#state);
     this.#settings = new ExportedSettings(this.#accounts);
     this.#groups = view.groups().map(headOf);
     this.#origins = view.imports.origins();
@@ -69,7 +69,7 @@ export class Exporter {
   /** Rejects with `CodedError` BUSY when a conversation is deleted meanwhile. */
   async *lines(): AsyncGenerator<ExportLine, void, void> {
     const accounts = this.#accounts;
-    const { groups, lobby } = this.#state;
+    const { groups } = this.#state;
     yield { kind: 'conclave-export', version: exportVersion };
     yield* accounts.lines();
     yield* this.#settings.profileLines(this.#store);
@@ -80,10 +80,7 @@ export class Exporter {
       yield this.#groupLine(head, group);
       yield* this.#shared(group, groupMark + head.name);
     }
-    const readers = lobby.memberships.toSorted(
-      (a, b) => accounts.positionOf(a.account) - accounts.positionOf(b.account),
-    );
-    yield* this.#shared({ ...lobby, memberships: readers }, groupMark + lobbyId);
+    yield* this.#lobby();
     yield* this.#directs();
     for (const origin of this.#origins)
       yield this.#settings.originLine(origin, groupNames.get(origin.conversation) ?? null);
@@ -93,10 +90,19 @@ export class Exporter {
 
   async *#shared(conversation: FrozenConversation, name: string): AsyncGenerator<ExportLine, void, void> {
     for (const membership of conversation.memberships) {
-      if (this.#accounts.has(membership.account))
-        yield { kind: 'member', conversation: name, ...this.#membership(membership) };
+      if (this.#accounts.has(membership.account)) yield this.#memberLine(membership, name);
     }
     yield* this.#messages(conversation, name);
+  }
+
+  async *#lobby(): AsyncGenerator<ExportLine, void, void> {
+    const { lobby } = this.#state;
+    const name = groupMark + lobbyId;
+    for (const account of this.#accounts.ids()) {
+      const membership = lobby.membership(account);
+      if (membership !== undefined) yield this.#memberLine(membership, name);
+    }
+    yield* this.#messages({ ...lobby, memberships: [] }, name);
   }
 
   /** Writes direct conversations in the order of their first exported member's name, then the receipts. */
@@ -254,6 +260,10 @@ export class Exporter {
     // A kind of its own: an older version would ignore a new field and import the group as public.
     const kind = visibility === 'public' ? 'group' : `${visibility}-group`;
     return { kind, name, ...alsoCalled, owner: holder, passwordHash, createdMs, address };
+  }
+
+  #memberLine(membership: MembershipData, conversation: string): ExportLine {
+    return { kind: 'member', conversation, ...this.#membership(membership) };
   }
 
   #membership({ account, joinedBehind, delivered, read, outOfOrderAcks }: MembershipData) {

@@ -136,7 +136,7 @@ t.test(
     await world.reload();
     retain(dayMs);
     t.notOk(world.machine.files.has(manifest));
-    t.same(world.machine.allReceiptsOf(ann), []);
+    t.same(world.machine.frozen().receiptsOf(ann), []);
     const direct = world.machine.directConversation(ann, bob);
     t.equal(world.machine.conversation(direct)?.firstSequence, 2);
     const before = world.machine.digest();

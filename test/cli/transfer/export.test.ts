@@ -293,7 +293,7 @@ t.test('import: a receipt must refer to an existing message that has no other re
   const receipts = [1, 2].map((number) => ({ account: ann, number }));
   world.raw({ kind: 'acknowledge', messages: [], receipts });
   t.equal(load({}), 'imported');
-  t.same(world.machine.allReceiptsOf(ann), [], 'an acknowledged receipt does not become pending again');
+  t.same(world.machine.frozen().receiptsOf(ann), [], 'an acknowledged receipt does not become pending again');
 });
 
 /** Four exports of one cluster: the first, and one after each of ann, the guest and zoe is deleted. */

@@ -432,7 +432,7 @@ t.test(
     const credentials = newSession();
     (await NativeClient.join(one.httpPort, 'early', credentials)).close();
     const { machine } = one.engine;
-    const sent = () => machine.sentBy(machine.accountByName('early')?.id ?? 0);
+    const sent = () => machine.frozen().sentBy(machine.accountByName('early')?.id ?? 0);
     const barriers: (() => void)[] = [];
     t.capture(one.engine, 'barrier', () => new Promise<void>((resolve) => barriers.push(resolve)));
     const resume = async (secret: string, n: number) => {
