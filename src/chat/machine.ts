@@ -229,10 +229,6 @@ export class ChatMachine implements ChatView {
     return this.#tables.accounts.names.inOrder;
   }
 
-  searchAccounts(pattern: string): readonly NamedAccount[] {
-    return this.#tables.accounts.names.search(pattern);
-  }
-
   session(id: SessionId): SessionView | undefined {
     const { sessions } = this.#tables;
     const session = sessions.byId(id);
@@ -298,9 +294,9 @@ export class ChatMachine implements ChatView {
     return [...this.#tables.conversations.groups.byPort().values()];
   }
 
-  membersInOrder(group: ConversationId): readonly AccountId[] {
+  membersInOrder(group: ConversationId): readonly NamedAccount[] {
     const { accounts, conversations } = this.#tables;
-    return conversations.groups.membersInOrder(group, (id) => accounts.byId(id)?.name ?? '');
+    return conversations.groups.membersInOrder(group, (members) => accounts.namesAmong(members));
   }
 
   receiptsOf(account: AccountId): readonly DeliveryReceipt[] {

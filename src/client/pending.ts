@@ -5,7 +5,7 @@ import { limits } from '../base/limits.ts';
 import type { Part } from '../protocol/compact-frames.ts';
 import type { ClientRequest } from '../protocol/operations.ts';
 import { isPipelined, isRead } from '../protocol/request-kinds.ts';
-import { listIn, type Reply, type Success } from '../protocol/requests.ts';
+import type { Reply, Success } from '../protocol/requests.ts';
 
 export interface Pending {
   readonly request: ClientRequest;
@@ -26,8 +26,8 @@ export interface Pending {
   uncertain: boolean;
   refusal: { readonly code: ErrorCode; readonly text: string } | null;
   restarted: boolean;
-  /** The part received of a list that spans several replies. */
-  parts: Success | null;
+  /** The parts received of a list that spans several replies. */
+  parts: Success[] | null;
 }
 
 export function pendingOf(
@@ -62,14 +62,6 @@ function nativeForm(request: ClientRequest): ClientRequest {
   if (request.op !== 'send' || request.receipt === undefined) return request;
   const { receipt: _receipt, ...rest } = request;
   return rest;
-}
-
-/** Joins the parts of a list that spans several replies. */
-export function joined(parts: Success | null, value: Success): Success {
-  if (parts === null) return value;
-  const [before, more] = [listIn(parts), listIn(value)];
-  if (before === null || more === null) return value;
-  return { ...value, [more.key]: [...before.entries, ...more.entries] };
 }
 
 export function isCertainlyUndone({ state, uncertain }: Pending): boolean {

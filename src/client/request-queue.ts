@@ -14,13 +14,12 @@ import type { Part } from '../protocol/compact-frames.ts';
 import type { NativeReply } from '../protocol/native.ts';
 import type { ChangeRequest, ClientRequest } from '../protocol/operations.ts';
 import { isRead } from '../protocol/request-kinds.ts';
-import type { Reply } from '../protocol/requests.ts';
+import { joinLists, type Reply } from '../protocol/requests.ts';
 import { callSafely } from './listeners.ts';
 import {
   fitsFrame,
   isCertainlyUndone,
   isPlainSend,
-  joined,
   outcomeWhenGivenUp,
   type Pending,
   partOf,
@@ -177,11 +176,14 @@ export class RequestQueue {
       return 'unserved';
     }
     if (reply.ok) {
-      const value = joined(pending.parts, reply.value);
       if (reply.more === true) {
-        pending.parts = value;
+        pending.parts ??= [];
+        pending.parts.push(reply.value);
+        // The parts of a repetition would mix with those that are still to come.
+        pending.atMs = nowMs;
         return 'partial';
       }
+      const value = pending.parts === null ? reply.value : joinLists(pending.parts, reply.value);
       this.#settle(
         pending,
         reply.stale === true ? { kind: 'receipt', value, stale: true } : { kind: 'receipt', value },

@@ -56,3 +56,12 @@ const pipelined: ReadonlySet<ClientRequest['op']> = new Set([
 export function isPipelined({ op }: ClientRequest): boolean {
   return pipelined.has(op);
 }
+
+const listReads = ['users', 'search', 'people', 'groups', 'members'] as const;
+
+/** Its answer is sorted by name, and grows with the team. */
+export type ListRequest = Extract<ReadRequest, { readonly op: (typeof listReads)[number] }>;
+
+export function isListRead(request: ClientRequest): request is ListRequest {
+  return (listReads as readonly string[]).includes(request.op);
+}

@@ -43,6 +43,15 @@ export function listIn({ op: _op, ...value }: Success): { key: string; entries: 
   return Array.isArray(entries) ? { key, entries } : null;
 }
 
+/** Joins the parts of a list that spans several replies. */
+export function joinLists(earlier: readonly Success[], last: Success): Success {
+  const list = earlier.length === 0 ? null : listIn(last);
+  if (list === null) return last;
+  const entries: unknown[] = [];
+  for (const part of [...earlier, last]) for (const entry of listIn(part)?.entries ?? []) entries.push(entry);
+  return { ...last, [list.key]: entries };
+}
+
 /** The shown name of an account that is gone. */
 export const deletedAccountName = 'deleted account';
 

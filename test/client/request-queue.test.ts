@@ -72,3 +72,21 @@ t.test(
     t.same(leaving(), ['send']);
   },
 );
+
+t.test('request queue: a list is not asked for again while its parts arrive', async (t) => {
+  const queue = new RequestQueue({ random: seededRandom(1), giveUpMs: 60_000, readGiveUpMs: 60_000 });
+  const outcomes: unknown[] = [];
+  queue.add({ op: 'users' }, 0, (reply) => outcomes.push(reply));
+  const [q] = queue.take(0).map((part) => JSON.parse(jsonOf(part)).q);
+  const users = ['ann', 'bob', 'cy'].map((name) => ({ name, online: false }));
+  for (const [at, user] of users.entries()) {
+    const nowMs = (at + 1) * limits.operationMs;
+    queue.expire(nowMs);
+    t.same(queue.take(nowMs), []);
+    queue.reply(
+      { q, ok: true, value: { op: 'users', users: [user] }, ...(at < 2 ? { more: true } : {}) },
+      nowMs,
+    );
+  }
+  t.same(outcomes, [{ kind: 'receipt', value: { op: 'users', users } }]);
+});

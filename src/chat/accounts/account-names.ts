@@ -1,8 +1,6 @@
-import { limits } from '../../base/limits.ts';
 import { firstAbove } from '../../base/sorted.ts';
-import { isGlob, matchesGlob } from '../names/glob.ts';
 import { foldName, isName } from '../names/names.ts';
-import { skeletonOf } from '../names/skeleton.ts';
+import { asciiSpellings, skeletonOf } from '../names/skeleton.ts';
 import type { AccountId, NamedAccount } from '../vocabulary/types.ts';
 
 /** The names of all accounts, sorted and found ignoring case. */
@@ -10,15 +8,15 @@ export class AccountNames {
   /** Sorted. Parallel to `#inOrder`. */
   readonly #folded: string[];
   readonly #inOrder: NamedAccount[];
-  /** Counts the names of each appearance: ASCII ones and others. Null until it is needed for a name that is not ASCII. */
-  #appearances: Map<string, { plain: number; other: number }> | null = null;
+  /** Counts the names that are not ASCII, by appearance. */
+  readonly #appearances = new Map<string, number>();
 
   constructor(accounts: readonly NamedAccount[] = []) {
     const named = accounts.map((account) => ({ account, folded: foldName(account.name) }));
     named.sort((a, b) => (a.folded < b.folded ? -1 : 1));
     this.#folded = named.map(({ folded }) => folded);
     this.#inOrder = named.map(({ account }) => account);
-    for (const { name } of accounts) this.#prepareFor(name);
+    for (const { name } of accounts) this.#countAppearance(name, 1);
   }
 
   get inOrder(): readonly NamedAccount[] {
@@ -30,26 +28,21 @@ export class AccountNames {
     return this.#folded[position] === folded ? this.#inOrder[position]?.id : undefined;
   }
 
-  /** Whether the name looks like an existing one. ASCII names never conflict with each other: `bob1` and `bobl` may both exist. */
-  isConfusable(name: string): boolean {
-    this.#prepareFor(name);
-    const alike = this.#appearances?.get(skeletonOf(name));
-    if (alike === undefined) return false;
-    return alike.other > 0 || (alike.plain > 0 && !isName(name));
+  /** The names must exist. */
+  inOrderOf(names: readonly string[]): readonly NamedAccount[] {
+    const positions = names.map((name) => this.#positionOf(foldName(name))).sort((a, b) => a - b);
+    return positions.flatMap((position) => this.#inOrder[position] ?? []);
   }
 
-  search(pattern: string): readonly NamedAccount[] {
-    if (pattern.length > limits.searchPatternChars) return [];
-    const folded = foldName(pattern);
-    if (isGlob(folded)) return this.#inOrder.filter((_, at) => matchesGlob(this.#folded[at] ?? '', folded));
-    const from = this.#positionOf(folded);
-    let to = from;
-    while (this.#folded[to]?.startsWith(folded)) to++;
-    return this.#inOrder.slice(from, to);
+  /** Whether the name looks like an existing one. ASCII names never conflict with each other: `bob1` and `bobl` may both exist. */
+  isConfusable(name: string): boolean {
+    const isPlain = isName(name);
+    if (isPlain && this.#appearances.size === 0) return false;
+    const skeleton = skeletonOf(name);
+    return this.#appearances.has(skeleton) || (!isPlain && this.#hasPlain(skeleton));
   }
 
   add({ id, name }: NamedAccount): void {
-    this.#prepareFor(name);
     const folded = foldName(name);
     const position = this.#positionOf(folded);
     this.#folded.splice(position, 0, folded);
@@ -65,19 +58,22 @@ export class AccountNames {
     this.#countAppearance(name, -1);
   }
 
-  #prepareFor(name: string): void {
-    if (this.#appearances !== null || isName(name)) return;
-    this.#appearances = new Map();
-    for (const account of this.#inOrder) this.#countAppearance(account.name, 1);
+  /** Whether an ASCII name has the skeleton. `beginning` spells its first `length` characters; only beginnings of names are followed. */
+  #hasPlain(skeleton: string, beginning = '', length = 0): boolean {
+    const { name } = this.#inOrder[this.#positionOf(beginning)] ?? {};
+    if (name === undefined || !foldName(name).startsWith(beginning)) return false;
+    const next = skeleton[length];
+    if (next === undefined) return isName(name) && skeletonOf(name) === skeleton;
+    return asciiSpellings(next).some((spelling) =>
+      this.#hasPlain(skeleton, beginning + spelling, length + 1),
+    );
   }
 
   #countAppearance(name: string, by: 1 | -1): void {
-    if (this.#appearances === null) return;
+    if (isName(name)) return;
     const skeleton = skeletonOf(name);
-    const alike = this.#appearances.get(skeleton) ?? { plain: 0, other: 0 };
-    if (isName(name)) alike.plain += by;
-    else alike.other += by;
-    if (alike.plain + alike.other > 0) this.#appearances.set(skeleton, alike);
+    const count = (this.#appearances.get(skeleton) ?? 0) + by;
+    if (count > 0) this.#appearances.set(skeleton, count);
     else this.#appearances.delete(skeleton);
   }
 

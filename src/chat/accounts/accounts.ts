@@ -11,6 +11,15 @@ import { AccountNames } from './account-names.ts';
 /** Size of the cache of decoded accounts: more than the people of a crowded node. A full cache is emptied. */
 export const decodedAccounts = 16_384;
 
+/** Decoding an account takes as long as this many checks of a membership. */
+const checksPerDecoding = 64;
+
+interface AccountSet {
+  readonly size: number;
+  has(id: AccountId): boolean;
+  accounts(): readonly AccountId[];
+}
+
 /** Names and e-mail addresses of the stored accounts. Collected while their rows are checked, so that a start decodes them once. */
 export class AccountKeys {
   readonly names: NamedAccount[] = [];
@@ -36,7 +45,7 @@ export class Accounts {
     this.#rows = new PackedTable(changes, accountRow);
   }
 
-  get names(): Pick<AccountNames, 'inOrder' | 'search' | 'isConfusable'> {
+  get names(): Pick<AccountNames, 'inOrder' | 'isConfusable'> {
     return this.#names;
   }
 
@@ -61,6 +70,13 @@ export class Accounts {
       for (const account of this.#rows.values()) this.#noteUuid(account);
     }
     return this.#byUuid.get(uuid)?.id;
+  }
+
+  /** Sorted by name. */
+  namesAmong(some: AccountSet): readonly NamedAccount[] {
+    const all = this.#names.inOrder;
+    if (some.size * checksPerDecoding > all.length) return all.filter(({ id }) => some.has(id));
+    return this.#names.inOrderOf(some.accounts().flatMap((id) => this.byId(id)?.name ?? []));
   }
 
   /** Sorted by name. Later changes do not affect it. */

@@ -1,8 +1,9 @@
 /** Groups by id, port and name (ignoring case), and their members sorted by name. */
 
 import { foldName } from '../names/names.ts';
-import type { AccountId, ConversationId } from '../vocabulary/types.ts';
+import type { AccountId, ConversationId, NamedAccount } from '../vocabulary/types.ts';
 import type { Group } from './conversation.ts';
+import type { Members } from './members.ts';
 
 export class Groups {
   readonly #byId = new Map<ConversationId, Group>();
@@ -10,7 +11,7 @@ export class Groups {
   readonly #byPort = new Map<number, Group>();
   /** Cache; null after a change. */
   #inOrder: readonly Group[] | null = null;
-  readonly #membersInOrder = new Map<ConversationId, readonly AccountId[]>();
+  readonly #membersInOrder = new Map<ConversationId, readonly NamedAccount[]>();
 
   get size(): number {
     return this.#byId.size;
@@ -45,14 +46,15 @@ export class Groups {
   }
 
   /** Cached until somebody joins or leaves: account names never change. */
-  membersInOrder(id: ConversationId, nameOf: (id: AccountId) => string): readonly AccountId[] {
+  membersInOrder(
+    id: ConversationId,
+    sort: (members: Members) => readonly NamedAccount[],
+  ): readonly NamedAccount[] {
     const known = this.#membersInOrder.get(id);
     if (known !== undefined) return known;
     const group = this.#byId.get(id);
     if (group === undefined) return [];
-    const named = Array.from(group.members(), (account) => ({ account, folded: foldName(nameOf(account)) }));
-    named.sort((a, b) => (a.folded < b.folded ? -1 : 1));
-    const ordered = named.map(({ account }) => account);
+    const ordered = sort(group.memberRows);
     this.#membersInOrder.set(id, ordered);
     return ordered;
   }

@@ -34,6 +34,9 @@ const lookalikes: Readonly<Record<string, string>> = {
   z: 'ᴢｚ',
 };
 
+/** Latin letter → two letters that look like it. */
+const pairs: Readonly<Record<string, string>> = { m: 'rn', w: 'vv' };
+
 const letterOf: ReadonlyMap<string, string> = new Map(
   Object.entries(lookalikes).flatMap(([letter, drawn]) => [...drawn].map((char) => [char, letter])),
 );
@@ -41,5 +44,12 @@ const letterOf: ReadonlyMap<string, string> = new Map(
 export function skeletonOf(name: string): string {
   let skeleton = '';
   for (const char of foldName(name)) skeleton += letterOf.get(char) ?? char;
-  return skeleton.replaceAll('rn', 'm').replaceAll('vv', 'w');
+  for (const [letter, pair] of Object.entries(pairs)) skeleton = skeleton.replaceAll(pair, letter);
+  return skeleton;
+}
+
+/** What an ASCII name, folded, can have where its skeleton has this character. */
+export function asciiSpellings(char: string): readonly string[] {
+  const drawn = [char, ...(lookalikes[char] ?? ''), pairs[char] ?? ''];
+  return drawn.filter((spelling) => /^[\w.-]+$/.test(spelling));
 }

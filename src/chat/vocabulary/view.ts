@@ -65,8 +65,6 @@ export interface ChatView {
   accountNames(): readonly NamedAccount[];
   /** In the same order. Can be read once, over several turns: later entries do not affect it. */
   accounts(): Iterable<Account>;
-  /** By prefix, or by glob if the pattern contains `*` or `?`. Ignores case. Linear in name and pattern. */
-  searchAccounts(pattern: string): readonly NamedAccount[];
   session(id: SessionId): SessionView | undefined;
   /** Whether the answer to the account's request with that key is stored. A retry gets it. */
   hasKeyedAnswer(account: AccountId, key: string): boolean;
@@ -94,7 +92,7 @@ export interface ChatView {
   /** Groups with a port of their own on every node. */
   groupsWithPort(): readonly GroupView[];
   /** Sorted by lower-cased name. Cached until somebody joins or leaves. */
-  membersInOrder(group: ConversationId): readonly AccountId[];
+  membersInOrder(group: ConversationId): readonly NamedAccount[];
   /** Delivered and not yet confirmed by the sender, sorted by number. */
   receiptsOf(account: AccountId): readonly DeliveryReceipt[];
   readonly files: FilesView;

@@ -29,7 +29,7 @@ export function addUsers(scope: FastifyInstance, { authenticator, ask }: Resourc
         summary: 'All users by name, or those with a certain one.',
         querystring: usersQuery,
         answers: { 200: closed(readOperations.users.answer) },
-        errors: ['AUTH_REQUIRED'],
+        errors: ['AUTH_REQUIRED', 'BUSY'],
       },
       'read',
     ),

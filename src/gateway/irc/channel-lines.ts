@@ -1,7 +1,7 @@
 /** A group or the lobby as IRC lines. */
 import { groupMark, lobbyName } from '../../base/addresses.ts';
 import { lobbyId } from '../../chat/conversations/conversation.ts';
-import type { Account, AccountId, ConversationId } from '../../chat/vocabulary/types.ts';
+import type { Account, AccountId, ConversationId, NamedAccount } from '../../chat/vocabulary/types.ts';
 import type { GroupView } from '../../chat/vocabulary/view.ts';
 import { nameOf } from '../../delivery/present-form.ts';
 import { nickOf } from '../../protocol/irc/identifiers.ts';
@@ -46,13 +46,11 @@ export function channelOf(
 }
 
 /** In the lobby, those who are online. */
-export function membersOf({ view, directory }: Network, { id }: Channel): readonly Account[] {
-  return id === lobbyId
-    ? directory.online()
-    : view.membersInOrder(id).flatMap((member) => view.accountById(member) ?? []);
+export function membersOf({ view, directory }: Network, { id }: Channel): readonly NamedAccount[] {
+  return id === lobbyId ? directory.online() : view.membersInOrder(id);
 }
 
-export function prefixOf({ owner }: Channel, { id }: Account): string {
+export function prefixOf({ owner }: Channel, { id }: NamedAccount): string {
   return owner === id ? '@' : '';
 }
 

@@ -3,7 +3,7 @@
  * to the view: it does not matter which of them comes first.
  */
 import type { Attribution, GroupEvent } from '../../chat/vocabulary/group-types.ts';
-import type { Account, AccountId, ConversationId } from '../../chat/vocabulary/types.ts';
+import type { Account, AccountId, ConversationId, NamedAccount } from '../../chat/vocabulary/types.ts';
 import { nameOf } from '../../delivery/present-form.ts';
 import { nickOf } from '../../protocol/irc/identifiers.ts';
 import type { Outgoing } from '../../protocol/irc/message.ts';
@@ -31,7 +31,7 @@ export class Channels {
   readonly #account: Account;
   readonly #joined = new Map<ConversationId, Channel>();
   /** The view's list of members at the last NAMES. The view replaces it when members change. */
-  readonly #listed = new WeakSet<readonly AccountId[]>();
+  readonly #listed = new WeakSet<readonly NamedAccount[]>();
   /** Lower-case name of the channel that the running command changes. */
   #commandTarget: string | null = null;
   /** A deleted account leaves all its groups in a row, and quits once. */

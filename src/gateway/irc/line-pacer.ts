@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import type { TurnQueue } from '../../base/turn-queue.ts';
 
 /** A client may send the lines of this time at once. */
 const burstMs = 4_000;
@@ -8,33 +9,18 @@ const floodLineMs = 100;
 /** Lines of a long reply that count as one line of the client. */
 const replyLinesPerLine = 25;
 
-/** All flooding clients of a node take turns, one line in each turn of the event loop, so that their number does not delay the others. */
-export class FloodQueue {
-  readonly #clock: Clock;
-  #last = Promise.resolve();
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-
-  wait(): Promise<void> {
-    this.#last = this.#last.then(() => new Promise((resolve) => this.#clock.after(0, resolve)));
-    return this.#last;
-  }
-}
-
 /** Delays the lines of a flooding client. While a line waits, the connection reads only a bounded number ahead. */
 export class LinePacer {
   readonly #clock: Clock;
-  readonly #floods: FloodQueue;
+  readonly #floods: TurnQueue;
   readonly #lineMs: number;
   /** When the lines so far would have arrived at the allowed rate. */
   #dueMs = 0;
   /** The same at one line in `floodLineMs`, and at most `floodLines` ahead. */
   #calmMs = 0;
 
-  /** `linesPerSecond` 0: unlimited. */
-  constructor(clock: Clock, linesPerSecond: number, floods: FloodQueue) {
+  /** `linesPerSecond` 0: unlimited. `floods`: where all flooding clients of a node take turns, line by line. */
+  constructor(clock: Clock, linesPerSecond: number, floods: TurnQueue) {
     this.#floods = floods;
     this.#clock = clock;
     this.#lineMs = linesPerSecond === 0 ? 0 : 1_000 / linesPerSecond;

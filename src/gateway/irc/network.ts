@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { TurnQueue } from '../../base/turn-queue.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Counters } from '../connections/counters.ts';
 import type { Delivery } from '../connections/subscription.ts';
@@ -8,7 +9,6 @@ import type { Service } from '../requests/service.ts';
 import type { DeliveryLeases } from './delivery-leases.ts';
 import type { DeviceCursors } from './device-cursors.ts';
 import type { Directory } from './directory.ts';
-import type { FloodQueue } from './line-pacer.ts';
 import type { OutageDetector } from './outage-detector.ts';
 
 /** The cluster as an IRC network: what all IRC connections of a node share. */
@@ -31,6 +31,6 @@ export interface Network {
   readonly directory: Directory;
   readonly devices: DeviceCursors;
   readonly leases: DeliveryLeases;
-  readonly floods: FloodQueue;
+  readonly floods: TurnQueue;
   readonly outage: OutageDetector;
 }

@@ -1,5 +1,6 @@
 import { atMost } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
+import { TurnQueue } from '../../base/turn-queue.ts';
 import type { Account, AccountId, ChatEvent } from '../../chat/vocabulary/types.ts';
 import type { Capability } from '../../protocol/irc/features.ts';
 import type { Outgoing } from '../../protocol/irc/message.ts';
@@ -10,7 +11,6 @@ import { DeliveryLeases } from './delivery-leases.ts';
 import { answerMs } from './delivery-probe.ts';
 import { DeviceCursors } from './device-cursors.ts';
 import { Directory } from './directory.ts';
-import { FloodQueue } from './line-pacer.ts';
 import type { Network } from './network.ts';
 import { OutageDetector } from './outage-detector.ts';
 import { IrcSession } from './session.ts';
@@ -47,7 +47,7 @@ export class IrcServer {
       outage,
       devices: new DeviceCursors(clock, view, service.proposeOwn),
       leases: new DeliveryLeases(clock, presence, node),
-      floods: new FloodQueue(clock),
+      floods: new TurnQueue(clock),
     };
     directory.presenceChanges.add((account) => this.#announcePresence(account));
     notes.awayChanges.add((account) => this.#announceAway(account));

@@ -51,6 +51,13 @@ export class NativeOutput implements Sink {
     } else this.answer(replyFor(correlation, reply));
   }
 
+  /** Writes a page of a list that continues. Resolves with true when the connection accepts more, with false when it closed. */
+  replyInPart(q: number, reply: Reply): Promise<boolean> {
+    const frame = replyFor({ q }, reply);
+    this.write('value' in frame ? { ...frame, more: true } : frame);
+    return this.#writer.drained();
+  }
+
   announceLoad(): void {
     const notice = this.#load.next(this.#dependencies.counters.nativeConnections);
     if (notice !== null) this.write(notice);

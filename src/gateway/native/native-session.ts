@@ -10,6 +10,7 @@ import { isCompactFrame } from '../../protocol/compact-frames.ts';
 import type { Correlation, Hello, NumberedRequest, QueryRequest } from '../../protocol/native.ts';
 import { nativeVersion } from '../../protocol/native.ts';
 import { type NativeInput, parseNative } from '../../protocol/native-codec.ts';
+import { isListRead, type ListRequest } from '../../protocol/request-kinds.ts';
 import type { Reply, Success } from '../../protocol/requests.ts';
 import type { Admission } from '../connections/address-limits.ts';
 import { ConnectionContext } from '../connections/context.ts';
@@ -255,6 +256,10 @@ export class NativeSession {
       void this.#askHistory(request);
       return;
     }
+    if ('q' in request && isListRead(request)) {
+      void this.#askList(request.q, request);
+      return;
+    }
     const numbering = 'n' in request ? this.#numbering(request) : null;
     void this.#dependencies.service.execute(this.#context, request, numbering).then((reply) => {
       this.#reply(correlation, reply);
@@ -293,6 +298,15 @@ export class NativeSession {
       await writePages(this.#writer, { q, ...staleMarkOf(request) }, pages).catch((error: unknown) =>
         this.#failed(q, error),
       );
+    this.#inFlight.end();
+  }
+
+  /** The same for a list of names. */
+  async #askList(q: number, request: ListRequest): Promise<void> {
+    for await (const { reply, more } of this.#dependencies.service.listReplies(this.#context, request)) {
+      if (!more) this.#reply({ q }, reply);
+      else if (!(await this.#output.replyInPart(q, reply))) break;
+    }
     this.#inFlight.end();
   }
 

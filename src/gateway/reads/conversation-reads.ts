@@ -3,12 +3,10 @@
 import { groupMark, groupNameIn, lobbyName } from '../../base/addresses.ts';
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import { firstAbove } from '../../base/sorted.ts';
 import { endsOf, lobbyId } from '../../chat/conversations/conversation.ts';
 import { foldName } from '../../chat/names/names.ts';
-import type { AccountId } from '../../chat/vocabulary/types.ts';
+import type { AccountId, NamedAccount } from '../../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView, GroupView } from '../../chat/vocabulary/view.ts';
-import type { NamePage } from '../../protocol/operations.ts';
 import {
   type ConversationEntry,
   deletedAccountName,
@@ -16,6 +14,7 @@ import {
   type MemberEntry,
   type OnlineEntry,
 } from '../../protocol/requests.ts';
+import type { NameList } from './name-lists.ts';
 
 export interface PresenceView {
   isOnline(account: AccountId): boolean;
@@ -44,9 +43,12 @@ export class ConversationReads {
   }
 
   /** `account` null: the reader is not logged in. */
-  groups(account: AccountId | null, page: NamePage = {}): readonly GroupEntry[] {
-    const visible = this.#view.groups().filter((group) => group.isVisibleTo(account));
-    return pageOf(visible, ({ name }) => name, page).map((group) => this.#entryOf(group, account));
+  groups(account: AccountId | null, only: string | undefined): NameList<GroupView> {
+    const groups = only === undefined ? this.#view.groups() : [this.#view.groupByName(only)];
+    return {
+      items: groups.filter((group): group is GroupView => group?.isVisibleTo(account) === true),
+      answer: (page) => ({ op: 'groups', groups: page.map((group) => this.#entryOf(group, account)) }),
+    };
   }
 
   /** Accounts outside a closed group learn that it exists, not who is in it. */
@@ -73,19 +75,22 @@ export class ConversationReads {
     };
   }
 
-  /** Ordered by name. Throws `CodedError` NOT_A_MEMBER to others when the group is closed. */
-  members(account: AccountId, request: { readonly group: string } & NamePage): readonly MemberEntry[] {
-    const group = this.#view.groupFor(account, request.group);
+  /** Throws `CodedError` NOT_A_MEMBER to others when the group is closed. */
+  members(account: AccountId, groupName: string): NameList<NamedAccount> {
+    const group = this.#view.groupFor(account, groupName);
     if (group === undefined) throw new CodedError('UNKNOWN_GROUP');
     if (group.passwordHash !== null && !group.includes(account)) throw new CodedError('NOT_A_MEMBER');
-    const members = this.#view.membersInOrder(group.id);
     const { moderators } = this.#view.details.of(group.id);
-    return pageOf(members, (member) => this.#nameOf(member), request).map((member) => ({
-      name: this.#nameOf(member),
-      online: this.#presence.isOnline(member),
-      owner: member === group.owner,
-      ...(moderators.includes(member) ? { moderator: true } : {}),
-    }));
+    const entryOf = ({ id, name }: NamedAccount): MemberEntry => ({
+      name,
+      online: this.#presence.isOnline(id),
+      owner: id === group.owner,
+      ...(moderators.includes(id) ? { moderator: true } : {}),
+    });
+    return {
+      items: this.#view.membersInOrder(group.id),
+      answer: (members) => ({ op: 'members', members: members.map(entryOf) }),
+    };
   }
 
   #keepDays(group: string): { readonly keepDays?: number } {
@@ -127,8 +132,8 @@ export class ConversationReads {
 
   #peopleOf(conversation: ConversationView, account: AccountId): Pick<ConversationEntry, 'people'> {
     if (conversation.kind !== 'group' || conversation.visibility !== 'unnamed') return {};
-    const others = this.#view.membersInOrder(conversation.id).filter((member) => member !== account);
-    return { people: others.map((member) => this.#nameOf(member)) };
+    const others = this.#view.membersInOrder(conversation.id).filter(({ id }) => id !== account);
+    return { people: others.map(({ name }) => name) };
   }
 
   #addressOf(conversation: ConversationView, account: AccountId): string {
@@ -169,17 +174,6 @@ function othersOf(conversation: ConversationView, account: AccountId): Conversat
     delivered: Math.min(...others.map((member) => conversation.delivered(member))),
     read: Math.min(...others.map((member) => conversation.read(member))),
   };
-}
-
-/** `list` is in the order of folded names. */
-export function pageOf<T>(
-  list: readonly T[],
-  nameOf: (item: T) => string,
-  { limit, after }: NamePage,
-): readonly T[] {
-  const first =
-    after === undefined ? 0 : firstAbove(list, (item) => foldName(nameOf(item)) > foldName(after));
-  return first === 0 && limit === undefined ? list : list.slice(first, first + (limit ?? list.length));
 }
 
 /** Empty if nobody and no group has the address. Checks no permission. */

@@ -1,21 +1,42 @@
-/** What accounts show to each other. Call these after a read barrier; they throw `CodedError` UNKNOWN_USER. */
+/** What accounts show to each other. Call these after a read barrier; they throw `CodedError` UNKNOWN_USER or TOO_LONG. */
 import { CodedError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
 import { pictureStream } from '../../chat/accounts/profiles.ts';
+import { isGlob, matchesGlob } from '../../chat/names/glob.ts';
+import { foldName } from '../../chat/names/names.ts';
 import { pictureType } from '../../chat/names/profile-fields.ts';
-import type { Account } from '../../chat/vocabulary/types.ts';
+import type { Account, NamedAccount } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
-import type { ReadRequest } from '../../protocol/operations.ts';
-import type { PersonEntry } from '../../protocol/requests.ts';
 import type { StateStore } from '../../store/state-store.ts';
-import { pageOf } from './conversation-reads.ts';
+import type { PresenceView } from './conversation-reads.ts';
 import { personOf } from './entries.ts';
+import type { NameList } from './name-lists.ts';
 
-export function readPeople(
-  view: ChatView,
-  request: Extract<ReadRequest, { op: 'people' }>,
-): readonly PersonEntry[] {
-  const accounts = request.user === undefined ? view.accountNames() : [accountNamed(view, request.user)];
-  return pageOf(accounts, ({ name }) => name, request).map(({ id }) => personOf(view, id));
+/** `pattern`: the beginning of a name, or a whole one with `*` and `?`. Ignores case. */
+export function listUsers(
+  view: Pick<ChatView, 'accountNames'>,
+  presence: Pick<PresenceView, 'isOnline'>,
+  { op, pattern = '' }: { readonly op: 'users' | 'search'; readonly pattern?: string },
+): NameList<NamedAccount> {
+  if (pattern.length > limits.searchPatternChars) throw new CodedError('TOO_LONG');
+  const folded = foldName(pattern);
+  const [prefix = ''] = folded.split(/[*?]/);
+  return {
+    items: view.accountNames(),
+    prefix,
+    ...(isGlob(folded) ? { matches: ({ name }) => matchesGlob(foldName(name), folded) } : {}),
+    answer: (accounts) => ({
+      op,
+      users: accounts.map(({ id, name }) => ({ name, online: presence.isOnline(id) })),
+    }),
+  };
+}
+
+export function listPeople(view: ChatView, user: string | undefined): NameList<NamedAccount> {
+  return {
+    items: user === undefined ? view.accountNames() : [accountNamed(view, user)],
+    answer: (accounts) => ({ op: 'people', people: accounts.map(({ id }) => personOf(view, id)) }),
+  };
 }
 
 /** Both are empty if the user has no picture. */

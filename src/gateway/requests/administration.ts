@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
+import { firstAbove } from '../../base/sorted.ts';
 import { accountKey, groupKey } from '../../chat/accounts/attempts.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import { foldName } from '../../chat/names/names.ts';
@@ -76,10 +77,10 @@ export class Administration {
     const { view } = this.#options;
     const all = view.accountNames();
     const folded = foldName(after);
-    const from = all.findIndex(({ name }) => foldName(name) > folded);
-    const page = from < 0 ? [] : all.slice(from, from + limit);
+    const from = firstAbove(all, ({ name }) => foldName(name) > folded);
+    const page = all.slice(from, from + limit);
     const users = page.flatMap(({ id }) => view.accountById(id) ?? []).map((account) => this.#entry(account));
-    return { kind: 'done', value: { users, more: from >= 0 && from + limit < all.length } };
+    return { kind: 'done', value: { users, more: from + limit < all.length } };
   }
 
   /** Sorted by name, at most `limit` entries after `after`. */
@@ -92,9 +93,9 @@ export class Administration {
     const { view } = this.#options;
     const folded = foldName(after);
     const all = view.groups().filter((group) => group.isVisibleTo(null));
-    const from = all.findIndex(({ name }) => foldName(name) > folded);
-    const groups = from < 0 ? [] : all.slice(from, from + limit).map((group) => groupEntry(view, group));
-    return { kind: 'done', value: { groups, more: from >= 0 && from + limit < all.length } };
+    const from = firstAbove(all, ({ name }) => foldName(name) > folded);
+    const groups = all.slice(from, from + limit).map((group) => groupEntry(view, group));
+    return { kind: 'done', value: { groups, more: from + limit < all.length } };
   }
 
   /** Idempotent. Guests cannot be administrators. */

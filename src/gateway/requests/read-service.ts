@@ -1,16 +1,20 @@
 /** Answers reads. `Service` has checked login and scope, and has passed the read barrier. */
-import { unreachable } from '../../base/assert.ts';
-import { limits } from '../../base/limits.ts';
+import { assert, unreachable } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import { CodedError } from '../../base/errors.ts';
+import { TurnQueue } from '../../base/turn-queue.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Watchers } from '../../delivery/watchers.ts';
 import type { ReadRequest } from '../../protocol/operations.ts';
-import type { Reply, Success, UserEntry } from '../../protocol/requests.ts';
+import { isListRead, type ListRequest } from '../../protocol/request-kinds.ts';
+import { joinLists, type Reply, type Success } from '../../protocol/requests.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import type { ConnectionContext } from '../connections/context.ts';
 import { ConversationReads, type PresenceView } from '../reads/conversation-reads.ts';
 import type { HistoryReader } from '../reads/history.ts';
 import { MessageSearch, type SearchPort } from '../reads/message-search.ts';
-import { readPeople, readPicture } from '../reads/people-reads.ts';
+import { type ListPage, ListPager } from '../reads/name-lists.ts';
+import { listPeople, listUsers, readPicture } from '../reads/people-reads.ts';
 import { ThreadReads } from '../reads/thread-reads.ts';
 import type { AccountService } from './account-service.ts';
 import type { AmendmentService } from './amendment-service.ts';
@@ -21,6 +25,7 @@ import type { TokenService } from './token-service.ts';
 
 export interface ReadServiceOptions {
   readonly view: ChatView;
+  readonly clock: Clock;
   readonly store: Pick<StateStore, 'readStream'>;
   readonly presence: PresenceView;
   readonly watchers: Pick<Watchers, 'typing'>;
@@ -33,13 +38,14 @@ export interface ReadServiceOptions {
   readonly outbound: OutboundService;
 }
 
-type OwnRead = Exclude<ReadRequest['op'], 'profile' | 'users' | 'search' | 'online' | 'groups' | 'preview'>;
+type OwnRead = Exclude<ReadRequest['op'], ListRequest['op'] | 'profile' | 'online' | 'preview'>;
 
 export class ReadService {
   readonly #options: ReadServiceOptions;
   readonly #reads: ConversationReads;
   readonly #threads: ThreadReads;
   readonly #search: MessageSearch;
+  readonly #pager: ListPager;
 
   constructor(options: ReadServiceOptions) {
     const { view, presence, history, search = null } = options;
@@ -47,39 +53,56 @@ export class ReadService {
     this.#reads = new ConversationReads(view, presence);
     this.#threads = new ThreadReads(view, history);
     this.#search = new MessageSearch(view, history, search);
+    this.#pager = new ListPager(new TurnQueue(options.clock));
   }
 
   /** Rejects with `CodedError`. */
   async answer(context: ConnectionContext, request: ReadRequest): Promise<Reply> {
-    const { view, accounts, outbound } = this.#options;
+    if (isListRead(request)) return receipt(await this.#wholeList(context, request));
+    const { accounts, outbound } = this.#options;
     switch (request.op) {
       case 'profile':
         return accounts.profileOf(context);
-      case 'users':
-        return receipt({ op: 'users', users: this.#entries(view.accountNames()) });
-      case 'search':
-        if (request.pattern.length > limits.searchPatternChars) return rejection('TOO_LONG');
-        return receipt({ op: 'search', users: this.#entries(view.searchAccounts(request.pattern)) });
       case 'preview':
         return receipt({ op: 'preview', preview: await outbound.preview(context, request.url) });
       case 'online':
         return receipt({ op: 'online', online: this.#reads.online() });
-      case 'groups':
-        return receipt({
-          op: 'groups',
-          groups: this.#reads.groups(context.identity?.account ?? null, request),
-        });
       default:
         if (context.identity === null) return rejection('AUTH_REQUIRED');
         return receipt(await this.#readOwn(context.identity.account, request));
     }
   }
 
+  /** Throws `CodedError`, also between pages. */
+  pages({ identity }: ConnectionContext, request: ListRequest): AsyncGenerator<ListPage, void, void> {
+    const { view, presence } = this.#options;
+    const pager = this.#pager;
+    switch (request.op) {
+      case 'users':
+      case 'search':
+        return pager.pages(() => listUsers(view, presence, request), request.op === 'users' ? {} : request);
+      case 'groups':
+        return pager.pages(() => this.#reads.groups(identity?.account ?? null, request.group), request);
+      case 'people':
+        return pager.pages(() => listPeople(view, request.user), request);
+      case 'members':
+        if (identity === null) throw new CodedError('AUTH_REQUIRED');
+        return pager.pages(() => this.#reads.members(identity.account, request.group), request);
+    }
+  }
+
+  async #wholeList(context: ConnectionContext, request: ListRequest): Promise<Success> {
+    const earlier: Success[] = [];
+    for await (const { value, more } of this.pages(context, request)) {
+      if (!more) return joinLists(earlier, value);
+      earlier.push(value);
+    }
+    assert(false, 'a list has a last page');
+  }
+
   async #readOwn(account: number, request: Extract<ReadRequest, { op: OwnRead }>): Promise<Success> {
     const { view, store, history, tokens, hooks, amendments, outbound } = this.#options;
     switch (request.op) {
-      case 'members':
-        return { op: 'members', members: this.#reads.members(account, request) };
       case 'conversations':
         return { op: 'conversations', conversations: this.#reads.conversations(account) };
       case 'tokens':
@@ -102,8 +125,6 @@ export class ReadService {
         return { op: 'push-key', key: outbound.pushKey() };
       case 'history':
         return { op: 'history', messages: await history.read(account, request) };
-      case 'people':
-        return { op: 'people', people: readPeople(view, request) };
       case 'picture':
         return { op: 'picture', ...(await readPicture(view, store, request.user)) };
       case 'pins':
@@ -117,10 +138,5 @@ export class ReadService {
       default:
         unreachable(request);
     }
-  }
-
-  #entries(accounts: readonly { readonly id: number; readonly name: string }[]): readonly UserEntry[] {
-    const { presence } = this.#options;
-    return accounts.map(({ id, name }) => ({ name, online: presence.isOnline(id) }));
   }
 }

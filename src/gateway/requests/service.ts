@@ -23,7 +23,7 @@ import {
   type HistoryRequest,
   type ReadRequest,
 } from '../../protocol/operations.ts';
-import { isRead } from '../../protocol/request-kinds.ts';
+import { isRead, type ListRequest } from '../../protocol/request-kinds.ts';
 import type { MessageEntry, Reply } from '../../protocol/requests.ts';
 import type { Engine, Outcome } from '../../replication/ports/engine.ts';
 import type { StateStore } from '../../store/state-store.ts';
@@ -171,6 +171,23 @@ export class Service {
       return this.history.pages(context.identity.account, request);
     } catch (error) {
       return this.#failed(error, context, request, null);
+    }
+  }
+
+  /** Like `execute`, but the list is read as its pages are consumed. The last reply may be a rejection. */
+  async *listReplies(
+    context: ConnectionContext,
+    asked: ListRequest,
+  ): AsyncGenerator<{ readonly reply: Reply; readonly more: boolean }, void, void> {
+    if (context.identityChange !== null) await context.identityChange;
+    const request = withPreparedNames(asked);
+    try {
+      const barred = scopeFault(context.identity, request.op) ?? (await this.#admitRead(context, request));
+      if (barred !== null) return yield { reply: barred, more: false };
+      for await (const { value, more } of this.#reads.pages(context, request))
+        yield { reply: labelled(request, { kind: 'receipt', value }), more };
+    } catch (error) {
+      yield { reply: this.#failed(error, context, request, null), more: false };
     }
   }
 
@@ -322,14 +339,18 @@ export class Service {
   }
 
   async #read(context: ConnectionContext, request: ReadRequest): Promise<Reply> {
+    return (await this.#admitRead(context, request)) ?? (await this.#reads.answer(context, request));
+  }
+
+  /** Passes the barrier. Null: the read may be answered. */
+  async #admitRead(context: ConnectionContext, request: ReadRequest): Promise<Reply | null> {
     const { policy, counters } = this.#options;
     counters.reads += 1;
     const hidden = !isPublic(request, policy);
     if (hidden && context.identity === null) return rejection('AUTH_REQUIRED');
     await this.#barrier.passFor(request);
     // Entries applied meanwhile may have ended the session or deleted the account.
-    if (hidden && context.identity === null) return rejection('AUTH_REQUIRED');
-    return await this.#reads.answer(context, request);
+    return hidden && context.identity === null ? rejection('AUTH_REQUIRED') : null;
   }
 }
 

@@ -250,13 +250,13 @@ const member = closed({ name: text, online: Type.Boolean(), owner: Type.Boolean(
 export const groupReads = {
   groups: {
     scope: 'read',
-    fields: { ...namePage, ...staleness },
+    fields: { group: Type.Optional(group.group), ...namePage, ...staleness },
     answer: { groups: Type.Array(groupEntry) },
     http: {
       route: 'GET /groups',
       operationId: 'groups',
       tag,
-      summary: 'The groups, by name.',
+      summary: 'The groups by name, or one.',
       open: true,
       errors: ['AUTH_REQUIRED'],
       fields: httpNamePage,

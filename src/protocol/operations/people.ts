@@ -87,7 +87,7 @@ export const peopleReads = {
     },
   },
   users: { scope: 'read', fields: staleness, answer: users },
-  search: { scope: 'read', fields: { pattern: text, ...staleness }, answer: users },
+  search: { scope: 'read', fields: { pattern: text, ...namePage, ...staleness }, answer: users },
   online: {
     scope: 'read',
     fields: staleness,

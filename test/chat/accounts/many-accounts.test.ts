@@ -1,5 +1,8 @@
+import fc from 'fast-check';
 import t from 'tap';
 import { Accounts, decodedAccounts } from '../../../src/chat/accounts/accounts.ts';
+import { isName } from '../../../src/chat/names/names.ts';
+import { skeletonOf } from '../../../src/chat/names/skeleton.ts';
 import { ChangeSet } from '../../../src/chat/rows/changes.ts';
 import type { Account } from '../../../src/chat/vocabulary/types.ts';
 import { said, World } from '../support/world.ts';
@@ -64,4 +67,46 @@ t.test('a command gives the same result when its accounts are decoded anew while
   for (const id of ids.slice(0, -1)) world.machine.accountById(id);
   const users = [`person${decodedAccounts}`, 'person0'];
   t.equal(said(world.raw({ kind: 'open-conversation', users }, ids[0])), 'BAD_REQUEST', 'two people only');
+});
+
+t.test('a name is confusable exactly if another looks like it and one of the two is not ASCII', async (t) => {
+  const letters = fc.constantFrom(...'mrnvwl1o0R-', '\u043c', '\u043e', '\u0461', '\u00fc');
+  const anyName = fc.string({ unit: letters, minLength: 2, maxLength: 4 });
+  const disguised = (name: string) =>
+    skeletonOf(name).replace('m', '\u043c').replace('w', '\u0461').replace('l', '\u04cf');
+  const answers = new Set<boolean>();
+  fc.assert(
+    fc.property(
+      fc.uniqueArray(anyName, { selector: (name) => name.toLowerCase(), size: 'medium' }),
+      (all) => {
+        const accounts = new Accounts(new ChangeSet());
+        for (const [id, name] of all.entries()) accounts.add(accountOf(id, name));
+        for (let id = 0; id < all.length; id += 3) accounts.remove(id);
+        const kept = all.filter((_, id) => id % 3 > 0);
+        return [...all, ...all.map(disguised), ...all.map(skeletonOf)].every((name) => {
+          const alike = kept.filter((other) => skeletonOf(other) === skeletonOf(name));
+          const expected = alike.some((other) => !isName(name) || !isName(other));
+          answers.add(expected);
+          return accounts.names.isConfusable(name) === expected;
+        });
+      },
+    ),
+    { seed: 1, numRuns: 100 },
+  );
+  t.equal(answers.size, 2);
+});
+
+t.test('few accounts and many are sorted by name alike, and many without decoding them', async (t) => {
+  const accounts = new Accounts(new ChangeSet());
+  for (let id = 0; id < 1_000; id++) accounts.add(accountOf(id, `${id % 2 === 0 ? 'P' : 'p'}${1_999 - id}`));
+  const decodings = t.capture(accounts, 'byId', accounts.byId);
+  for (const count of [5, 500]) {
+    const ids = Array.from({ length: count }, (_, id) => id);
+    const sorted = accounts.namesAmong({ size: count, has: (id) => id < count, accounts: () => ids });
+    t.same(
+      sorted.map(({ id }) => id),
+      ids.toReversed(),
+    );
+    t.equal(decodings().length, count === 5 ? 5 : 0);
+  }
 });

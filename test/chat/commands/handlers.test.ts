@@ -238,22 +238,11 @@ t.test(
   },
 );
 
-t.test('accounts: are sorted by name and found by prefix or glob', async (t) => {
+t.test('accounts: are sorted by name', async (t) => {
   const world = new World();
   for (const name of ['bob', 'Anna', 'zed', 'ann', 'Bobby', 'an']) world.register(name);
   const names = (found: readonly { name: string }[]) => found.map((account) => account.name).join(' ');
   t.equal(names([...world.machine.accounts()]), 'an ann Anna bob Bobby zed');
-  const search = (pattern: string) => names(world.machine.searchAccounts(pattern));
-  t.equal(search('AN'), 'an ann Anna');
-  t.equal(search('bob'), 'bob Bobby');
-  t.equal(search(''), 'an ann Anna bob Bobby zed');
-  t.equal(search('q'), '');
-  t.equal(search('*b*'), 'bob Bobby');
-  t.equal(search('?nn?'), 'Anna');
-  t.equal(search('a*n'), 'an ann');
-  t.equal(search('*'), 'an ann Anna bob Bobby zed');
-  t.equal(search('???'), 'ann bob zed');
-  t.equal(search(`${'?*'.repeat(40)}`), '', 'a pattern over the limit matches nothing');
 });
 
 t.test('apply: rejects malformed bytes without changing the state', async (t) => {

@@ -353,7 +353,7 @@ t.test(
           else if (!expected.includes(account)) expected.push(account);
           if (reloads === 0) await world.reload();
         }
-        const ordered = world.machine.membersInOrder(group(world, 'team').id);
+        const ordered = world.machine.membersInOrder(group(world, 'team').id).map(({ id }) => id);
         const byName = [...expected].sort((a, b) => a - b);
         return (
           JSON.stringify(membersOf(world, 'team')) === JSON.stringify(expected) &&

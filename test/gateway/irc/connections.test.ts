@@ -9,9 +9,10 @@ import { WebSocket } from 'ws';
 import { parseConfig } from '../../../src/base/config.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
+import { TurnQueue } from '../../../src/base/turn-queue.ts';
 import { encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import { commands } from '../../../src/gateway/irc/commands/table.ts';
-import { FloodQueue, floodLines, LinePacer } from '../../../src/gateway/irc/line-pacer.ts';
+import { floodLines, LinePacer } from '../../../src/gateway/irc/line-pacer.ts';
 import { pingAfterMs, pingTimeoutMs } from '../../../src/gateway/irc/session.ts';
 import { hashSecret } from '../../../src/gateway/secrets/identifiers.ts';
 import { TransportSecurity } from '../../../src/tls/transport-security.ts';
@@ -182,7 +183,7 @@ t.test('irc: a silent client is asked, then disconnected', async (t) => {
 
 t.test('irc: a flood gets its burst and then the allowed rate', async (t) => {
   const clock = new VirtualClock();
-  const pacer = new LinePacer(clock, 10, new FloodQueue(clock));
+  const pacer = new LinePacer(clock, 10, new TurnQueue(clock));
   let admitted = 0;
   const flood = (async () => {
     for (; admitted < 100; admitted++) await pacer.admit();
@@ -205,7 +206,7 @@ t.test('irc: floods without a limit share one line a turn, and others do not wai
     turns.push(action);
     return { cancel: () => undefined };
   };
-  const floods = new FloodQueue(clock);
+  const floods = new TurnQueue(clock);
   const admitted: string[] = [];
   const send = async (name: string, lines: number): Promise<void> => {
     const pacer = new LinePacer(clock, 0, floods);

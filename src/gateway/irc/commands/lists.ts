@@ -79,7 +79,10 @@ function* whoLines(user: User, mask: string, options: string): Generator<Outgoin
   // The flag `o` asks for IRC operators.
   if (!flags.includes('o')) {
     const accounts = channel === undefined ? matchPeople(user, mask) : membersOf(user.network, channel);
-    for (const account of accounts) yield whoLine(user, account, channel, fields);
+    for (const { id } of accounts) {
+      const account = user.network.view.accountById(id);
+      if (account !== undefined) yield whoLine(user, account, channel, fields);
+    }
   }
   yield user.output.numeric('endOfWho', [mask]);
 }

@@ -1,0 +1,89 @@
+/**
+ * Reads lists that are sorted by name, in pages: a long list, or many short ones, would hold up the node until it loses its leadership.
+ * Each page continues behind the last name of the one before, so a reader holds no copy, and gets everything once that exists all the while.
+ */
+import { CodedError } from '../../base/errors.ts';
+import { firstAbove } from '../../base/sorted.ts';
+import type { TurnQueue } from '../../base/turn-queue.ts';
+import { foldName } from '../../chat/names/names.ts';
+import type { NamePage } from '../../protocol/operations.ts';
+import type { Success } from '../../protocol/requests.ts';
+
+/** More entries than fit a frame, so that a list that fits one is a single reply. */
+export const pageItems = 2_500;
+/** Behind more, a list of several pages would take longer than its reader waits. */
+export const maxWaitingLists = 64;
+
+interface Named {
+  readonly name: string;
+}
+
+export interface NameList<Item extends Named> {
+  /** In the order of folded names. */
+  readonly items: readonly Item[];
+  /** Only the items whose folded names begin so. */
+  readonly prefix?: string;
+  /** Not for hidden items: the size of a page would reveal them. */
+  readonly matches?: (item: Item) => boolean;
+  readonly answer: (items: readonly Item[]) => Success;
+}
+
+export interface ListPage {
+  readonly value: Success;
+  readonly more: boolean;
+}
+
+/** All lists of a node share it: in one turn they get about two pages, however many they are. */
+export class ListPager {
+  readonly #turns: Pick<TurnQueue, 'wait' | 'waiting'>;
+  /** Items that were read without waiting, since a list last had its turn. */
+  #spent = 0;
+
+  constructor(turns: Pick<TurnQueue, 'wait' | 'waiting'>) {
+    this.#turns = turns;
+  }
+
+  /** `read` returns the list as it is now. Throws `CodedError` BUSY, and what `read` throws. */
+  async *pages<Item extends Named>(
+    read: () => NameList<Item>,
+    { after, limit = Number.POSITIVE_INFINITY }: NamePage,
+  ): AsyncGenerator<ListPage, void, void> {
+    let missing = limit;
+    let page = nextPage(read(), after, missing);
+    if (page.hasMore && limit > pageItems && this.#turns.waiting >= maxWaitingLists)
+      throw new CodedError('BUSY');
+    if (this.#spent + page.items.length < pageItems) this.#spent += page.items.length;
+    else {
+      await this.#nextTurn();
+      page = nextPage(read(), after, missing);
+    }
+    let listed: readonly Item[] = [];
+    for (;;) {
+      const { list, items, hasMore } = page;
+      const found = list.matches === undefined ? items : items.filter(list.matches).slice(0, missing);
+      listed = listed.concat(found);
+      missing -= found.length;
+      if (!hasMore || missing === 0) return yield { value: list.answer(listed), more: false };
+      if (listed.length >= pageItems) {
+        yield { value: list.answer(listed), more: true };
+        listed = [];
+      }
+      await this.#nextTurn();
+      page = nextPage(read(), items.at(-1)?.name, missing);
+    }
+  }
+
+  async #nextTurn(): Promise<void> {
+    await this.#turns.wait();
+    this.#spent = 0;
+  }
+}
+
+function nextPage<Item extends Named>(list: NameList<Item>, after: string | undefined, missing: number) {
+  const { items, prefix = '' } = list;
+  const last = foldName(after ?? '');
+  const from = firstAbove(items, ({ name }) => foldName(name) > last && foldName(name) >= prefix);
+  const to = firstAbove(items, ({ name }) => foldName(name).slice(0, prefix.length) > prefix);
+  const end = from + (list.matches === undefined ? Math.min(pageItems, missing) : pageItems);
+  return { list, items: items.slice(from, Math.min(to, end)), hasMore: end < to };
+}
