@@ -2,6 +2,9 @@
 import type { Client } from '../../client/index.ts';
 import type { MessageEntry, PersonEntry, Reply, Success } from '../../protocol/requests.ts';
 
+/** The clients of a larger team would overload a node if they all asked again after a failover. They miss what changed during it. */
+const reloadedPeople = 1_000;
+
 export class DisplayNames {
   readonly #client: Client;
   readonly #names = new Map<string, string>();
@@ -16,7 +19,7 @@ export class DisplayNames {
       if (event.ev === 'changed' && event.what === 'person') this.#set(event.person);
     });
     this.#client.onStatus(({ kind }) => {
-      if (kind === 'resumed') void this.load();
+      if (kind === 'resumed' && this.#names.size <= reloadedPeople) void this.load();
     });
   }
 

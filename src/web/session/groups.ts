@@ -16,18 +16,27 @@ export interface GroupsOptions {
   readonly details: DetailsLoader;
 }
 
+const maxSingleLoads = 20;
+
 export class Groups {
   readonly #options: GroupsOptions;
   readonly #list = new Reloader(() => this.#load());
+  /** Names of the groups that the next load is for; null: all groups. */
+  #outdated: Set<string> | null = new Set();
 
   constructor(options: GroupsOptions) {
     this.#options = options;
     options.client.onEvent((event) => {
-      if (event.ev === 'group' || (event.ev === 'changed' && event.what === 'group')) void this.list();
+      if (event.ev !== 'group' && (event.ev !== 'changed' || event.what !== 'group')) return;
+      // All members get the event at once: too many to send each the whole list.
+      this.#outdated?.add(event.group);
+      if ('kind' in event && event.kind === 'deleted') this.#outdated = null;
+      void this.#list.run();
     });
   }
 
   list(): Promise<void> {
+    this.#outdated = null;
     return this.#list.run();
   }
 
@@ -40,9 +49,26 @@ export class Groups {
   }
 
   async #load(): Promise<void> {
+    const names = this.#outdated;
+    this.#outdated = new Set();
+    if (names !== null && names.size <= maxSingleLoads && (await this.#loadSome(names))) return;
     const { client, store } = this.#options;
     const outcome = await client.groups();
-    if (outcome.kind !== 'receipt') return;
-    store.set({ groups: new Map(outcome.value.groups.map((group) => [group.conversation, group])) });
+    if (outcome.kind !== 'receipt') this.#outdated = null;
+    else store.set({ groups: new Map(outcome.value.groups.map((group) => [group.conversation, group])) });
+  }
+
+  /** False if one is new or gone, or the node is of an earlier version. */
+  async #loadSome(names: ReadonlySet<string>): Promise<boolean> {
+    const { client, store } = this.#options;
+    const outcomes = await Promise.all(Array.from(names, (group) => client.ask({ op: 'groups', group })));
+    const groups = new Map(store.state.groups);
+    for (const outcome of outcomes) {
+      const [group] = outcome.kind === 'receipt' ? outcome.value.groups : [];
+      if (group === undefined || !groups.has(group.conversation)) return false;
+      groups.set(group.conversation, group);
+    }
+    store.set({ groups });
+    return true;
   }
 }

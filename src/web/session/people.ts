@@ -21,6 +21,8 @@ const maxListed = 10_000;
 const reloadSpreadMs = 30 * 60_000;
 /** Unknown people whose profiles one event may request. */
 const maxLookups = 20;
+/** In some teams, all names begin alike. */
+const maxFound = 200;
 
 type PeopleClient = Pick<Client, 'onEvent' | 'watch' | 'typing' | 'search' | 'ask'>;
 
@@ -90,8 +92,12 @@ export class People {
   /** Adds the people whose user names begin so to the directory. */
   async find(beginning: string): Promise<void> {
     const pattern = beginning.replace(/[*?@#]/g, '');
-    const outcome = pattern === '' ? null : await this.#client.search(pattern);
-    if (outcome?.kind === 'receipt') this.learn(outcome.value.users.map(({ name }) => name));
+    if (pattern === '') return;
+    let outcome = await this.#client.ask({ op: 'search', pattern, limit: maxFound });
+    // A node of an earlier version knows no limit.
+    if (outcome.kind === 'rejection' && outcome.code === 'BAD_REQUEST')
+      outcome = await this.#client.search(pattern);
+    if (outcome.kind === 'receipt') this.learn(outcome.value.users.map(({ name }) => name));
   }
 
   /** Adds people who registered after the directory was loaded. */

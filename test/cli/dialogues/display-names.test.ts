@@ -1,4 +1,6 @@
 import t from 'tap';
+import { DisplayNames } from '../../../src/cli/dialogues/display-names.ts';
+import type { Client } from '../../../src/client/index.ts';
 import { startNodes } from '../../harness/gateway.ts';
 import { Person, play } from '../support/person.ts';
 
@@ -32,3 +34,22 @@ t.test('terminal: shows display names in waiting messages, in lists, and after a
     bob< zoe.m (Zoë) (owner) ✅`,
   );
 });
+
+t.test(
+  'terminal: loads the display names again after a failover, but not those of a large team',
+  async (t) => {
+    for (const [size, expected] of [
+      [1_000, 2],
+      [1_001, 1],
+    ] as const) {
+      const people = Array.from({ length: size }, (_, at) => ({ name: `person${at}` }));
+      const ask = t.captureFn(async () => ({ kind: 'receipt', value: { people } }));
+      const onStatus = t.captureFn((_listener: (status: object) => void) => undefined);
+      const names = new DisplayNames({ ask, onStatus, onEvent: () => undefined } as unknown as Client);
+      names.follow();
+      await names.load();
+      onStatus.calls[0]?.args[0]({ kind: 'resumed' });
+      t.equal(ask.calls.length, expected);
+    }
+  },
+);
