@@ -3,6 +3,7 @@ import { comparisonTable, medianRows } from '../../scripts/support/bench/compari
 import { comparisonPicture } from '../../scripts/support/bench/comparison-picture.ts';
 import { conclaveTarget } from '../../scripts/support/bench/conclave-target.ts';
 import { measureExport } from '../../scripts/support/bench/growth.ts';
+import { measurePauses } from '../../scripts/support/bench/pauses.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { type BenchRow, runBench } from '../../scripts/support/bench/run.ts';
 import { connect } from '../../src/client/index.ts';
@@ -38,6 +39,8 @@ t.test('bench: a populated cluster has its people and messages, and takes more',
   }
   const [headAndEnd, accounts, groups, members] = [2, 50, 2, 100];
   t.match(await measureExport(cluster, 1), { exportLines: headAndEnd + accounts + groups + members + 5_001 });
+  for (const person of people)
+    t.match(await measurePauses(cluster, person), { pauseByListsMs: Number, pauseByExportStartMs: Number });
 });
 
 t.test('bench: the load generator measures a cluster, and its failure is reported', async (t) => {

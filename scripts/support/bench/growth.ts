@@ -1,8 +1,9 @@
-/** A cluster with a long history: the start and the memory of a node, the cost of a message beside that in an empty cluster, and an export. */
+/** A cluster with a long history: a node's start and memory, the cost of a message beside that in an empty cluster, an export, and pauses. */
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { assert } from '../../../src/base/assert.ts';
 import { MIB } from '../../../src/base/limits.ts';
 import { stateDirectory } from '../../../src/store/pointer.ts';
 import { operatorOf } from '../../../test/harness/administrator.ts';
@@ -10,6 +11,7 @@ import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { compare } from './comparison.ts';
 import { conclaveTarget } from './conclave-target.ts';
 import { anonymousMemoryOf, cpuOf, memoryOf, restartMs } from './footprint.ts';
+import { measurePauses } from './pauses.ts';
 import { populate } from './population.ts';
 import type { BenchPlan } from './run.ts';
 import type { LoadSettings } from './target.ts';
@@ -31,7 +33,14 @@ export async function measureGrowth(
 ) {
   const accounts = Math.min(maxAccounts, Math.ceil(messages / messagesPerAccount));
   const sessions = Math.ceil(accounts / accountsPerSession);
-  await populate(grown, { accounts, sessions, messages, groupsEach, messageBytes: load.valueBytes });
+  const [person] = await populate(grown, {
+    accounts,
+    sessions,
+    messages,
+    groupsEach,
+    messageBytes: load.valueBytes,
+  });
+  assert(person !== undefined, 'somebody is logged in');
   const settleSeconds = await settle(grown);
   const id = 1;
   const readyAfterStopMs = await restartMs(grown, id, 'SIGTERM');
@@ -56,6 +65,7 @@ export async function measureGrowth(
     cpuSecondsPer10k: full?.serverCpuSecondsPer10k,
     emptyCpuSecondsPer10k: fresh?.serverCpuSecondsPer10k,
     ...(await measureExport(grown, id)),
+    ...(await measurePauses(grown, person)),
   };
 }
 

@@ -1,0 +1,59 @@
+/** How long requests about the whole team hold up the leader: the longest time between two receipts of somebody who writes meanwhile. */
+import { type Client, connect } from '../../../src/client/index.ts';
+import { operatorOf } from '../../../test/harness/administrator.ts';
+import type { RealCluster } from '../../../test/harness/real-cluster.ts';
+import type { Person } from './population.ts';
+
+const lists = [{ op: 'people' }, { op: 'users' }, { op: 'search', pattern: '*7' }, { op: 'groups' }] as const;
+
+export async function measurePauses(cluster: RealCluster, { session, group }: Person) {
+  const { id, term } = await cluster.leader();
+  const { host, httpPort: port } = cluster.node(id);
+  const operator = await operatorOf(cluster, id);
+  const client = connect({ nodes: [{ host, port }], session });
+  const reader = connect({ nodes: [{ host, port }] });
+  const pauseBy = (work: () => Promise<void>): Promise<number> => longestPauseMs(client, `#${group}`, work);
+  try {
+    await succeed(reader.register('reader', 'reader of lists'));
+    await succeed(reader.login('reader', 'reader of lists'));
+    await succeed(client.send(`#${group}`, 'connected'));
+    return {
+      pauseByListsMs: await pauseBy(async () => {
+        for (const request of lists) await succeed(reader.ask(request));
+      }),
+      pauseByExportStartMs: await pauseBy(async () => {
+        const failure = await operator.read('/admin/export?files=no', async (pieces) => {
+          for await (const _first of pieces) return;
+        });
+        if (failure !== null) throw new Error(`The export failed: ${failure.text}`);
+      }),
+      pauseElections: (await cluster.leader()).term - term,
+    };
+  } finally {
+    await Promise.all([client.close(), reader.close()]);
+  }
+}
+
+async function longestPauseMs(writer: Client, to: string, work: () => Promise<void>): Promise<number> {
+  let isWorking = true;
+  let longestMs = 0;
+  const write = async (): Promise<void> => {
+    while (isWorking) {
+      const sentMs = performance.now();
+      await succeed(writer.send(to, 'meanwhile'));
+      longestMs = Math.max(longestMs, performance.now() - sentMs);
+    }
+  };
+  await Promise.all([
+    write(),
+    work().finally(() => {
+      isWorking = false;
+    }),
+  ]);
+  return Math.round(longestMs);
+}
+
+async function succeed(request: Promise<{ readonly kind: string }>): Promise<void> {
+  const outcome = await request;
+  if (outcome.kind !== 'receipt') throw new Error(`A request failed: ${JSON.stringify(outcome)}`);
+}
