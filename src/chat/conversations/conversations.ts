@@ -315,8 +315,8 @@ export class Conversations {
 function index(byAccount: ByAccount, account: AccountId, added: Group | AccountId): void {
   const own = byAccount.get(account);
   if (own === undefined) byAccount.set(account, [added]);
-  // `push` would reserve 16 more slots.
-  else if (own.length < 16) byAccount.set(account, own.concat(added));
+  // `push` would reserve 16 more slots, and `concat` takes twice as long.
+  else if (own.length < 16) byAccount.set(account, own.toSpliced(own.length, 0, added));
   else own.push(added);
 }
 
