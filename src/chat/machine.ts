@@ -141,6 +141,10 @@ export class ChatMachine implements ChatView {
     return this.#tables.accounts.byId(id);
   }
 
+  peekAccount(id: AccountId): Account | undefined {
+    return this.#tables.accounts.peek(id);
+  }
+
   isConfusable(name: string): boolean {
     return this.#tables.accounts.names.isConfusable(name);
   }

@@ -53,6 +53,11 @@ export class Accounts {
     return this.#decodedById.get(id) ?? this.#decode(id);
   }
 
+  /** Does not displace the accounts in use. */
+  peek(id: AccountId): Account | undefined {
+    return this.#decodedById.get(id) ?? this.#rows.get(String(id));
+  }
+
   byName(name: string): Account | undefined {
     const folded = foldName(name);
     return this.#decodedByName.get(folded) ?? this.#decode(this.#names.idOf(folded));

@@ -25,6 +25,8 @@ import type {
 export interface ChatView {
   accountByName(name: string): Account | undefined;
   accountById(id: AccountId): Account | undefined;
+  /** The same for readers of many accounts: it is not kept decoded. */
+  peekAccount(id: AccountId): Account | undefined;
   accountByEmail(email: string): Account | undefined;
   /** Deleted accounts whose UUID is known, unordered. */
   formerAccounts(): Iterable<{ readonly account: AccountId; readonly uuid: string }>;

@@ -5,7 +5,7 @@ import { pictureStream } from '../../chat/accounts/profiles.ts';
 import { isGlob, matchesGlob } from '../../chat/names/glob.ts';
 import { foldName } from '../../chat/names/names.ts';
 import { pictureType } from '../../chat/names/profile-fields.ts';
-import type { Account, NamedAccount } from '../../chat/vocabulary/types.ts';
+import type { Account, AccountId, NamedAccount } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import type { PresenceView } from './conversation-reads.ts';
@@ -33,9 +33,10 @@ export function listUsers(
 }
 
 export function listPeople(view: ChatView, user: string | undefined): NameList<NamedAccount> {
+  const inPassing = { accountById: (id: AccountId) => view.peekAccount(id), profiles: view.profiles };
   return {
     items: user === undefined ? view.accountNames() : [accountNamed(view, user)],
-    answer: (accounts) => ({ op: 'people', people: accounts.map(({ id }) => personOf(view, id)) }),
+    answer: (accounts) => ({ op: 'people', people: accounts.map(({ id }) => personOf(inPassing, id)) }),
   };
 }
 
