@@ -1,4 +1,4 @@
-/** How long requests about the whole team hold up the leader: the longest time between two receipts of somebody who writes meanwhile. */
+/** How long requests about the whole team hold up the leader: the longest wait for a receipt of somebody who writes meanwhile. */
 import { type Client, connect } from '../../../src/client/index.ts';
 import { operatorOf } from '../../../test/harness/administrator.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
