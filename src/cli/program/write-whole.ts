@@ -1,7 +1,4 @@
-import { createWriteStream } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
-import { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
+import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { CodedError } from '../../base/errors.ts';
 
 const localErrors: ReadonlySet<string> = new Set([
@@ -26,13 +23,14 @@ export async function writeWhole(
   // An existing file would keep its mode, or may be a link.
   await rm(part, { force: true });
   try {
-    await pipeline(
-      Readable.from(content, { objectMode: false }),
-      createWriteStream(part, { flags: 'wx', mode: 0o600 }),
-    );
-    const handle = await open(part, 'r');
-    await handle.sync();
-    await handle.close();
+    // A stream would open it later, perhaps after an early failure has removed it.
+    const handle = await open(part, 'wx', 0o600);
+    try {
+      await writeFile(handle, content);
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
     await rename(part, file);
   } catch (error) {
     await rm(part, { force: true });

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
@@ -30,3 +31,22 @@ t.test('atomic write: reports a path that cannot be written as a usage error', a
     message: `${file} cannot be written: ENOENT`,
   });
 });
+
+t.test(
+  'atomic write: the partial file exists before the content can fail, so that it is always removed',
+  async (t) => {
+    const directory = t.testdir({});
+    const found: boolean[] = [];
+    async function* look(part: string): AsyncGenerator<string> {
+      found.push(existsSync(part));
+      yield* content(true);
+    }
+    const files = Array.from({ length: 50 }, (_, at) => join(directory, `${at}`));
+    await Promise.allSettled(files.map((file) => writeWhole(file, look(`${file}.part`))));
+    t.same(
+      found,
+      files.map(() => true),
+    );
+    t.same(await readdir(directory), []);
+  },
+);
