@@ -59,7 +59,7 @@ export function isPipelined({ op }: ClientRequest): boolean {
 
 const listReads = ['users', 'search', 'people', 'groups', 'members'] as const;
 
-/** Its answer is sorted by name, and grows with the team. */
+/** A read whose answer is a list that is sorted by name and grows with the team. */
 export type ListRequest = Extract<ReadRequest, { readonly op: (typeof listReads)[number] }>;
 
 export function isListRead(request: ClientRequest): request is ListRequest {

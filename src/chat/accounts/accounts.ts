@@ -11,7 +11,7 @@ import { AccountNames } from './account-names.ts';
 /** Size of the cache of decoded accounts: more than the people of a crowded node. A full cache is emptied. */
 export const decodedAccounts = 16_384;
 
-/** Decoding an account takes as long as this many checks of a membership. */
+/** A rough cost of decoding and sorting an account, in checks of a membership. For a large set, filtering all names is cheaper. */
 const checksPerDecoding = 64;
 
 interface AccountSet {
@@ -53,7 +53,7 @@ export class Accounts {
     return this.#decodedById.get(id) ?? this.#decode(id);
   }
 
-  /** Does not displace the accounts in use. */
+  /** Like `byId`, but does not add the account to the cache. */
   peek(id: AccountId): Account | undefined {
     return this.#decodedById.get(id) ?? this.#rows.get(String(id));
   }

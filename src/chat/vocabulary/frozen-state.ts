@@ -1,4 +1,4 @@
-/** The state at one log index, for readers that take many turns. Later entries do not affect them. */
+/** The state at one log index, for readers that take many turns. Later entries do not affect it. */
 import type { AmendedMessage } from './amendment-types.ts';
 import type { ConversationDetails } from './group-types.ts';
 import type { Preferences, ProfileData } from './profile-types.ts';
@@ -14,7 +14,7 @@ export interface FrozenConversation {
   readonly memberships: readonly MembershipData[];
 }
 
-/** Everybody can be a reader, so they are not listed. */
+/** Memberships are looked up, not listed, since every account can have one. */
 export interface FrozenLobby extends Omit<FrozenConversation, 'memberships'> {
   membership(account: AccountId): MembershipData | undefined;
 }

@@ -25,7 +25,7 @@ import type {
 export interface ChatView {
   accountByName(name: string): Account | undefined;
   accountById(id: AccountId): Account | undefined;
-  /** The same for readers of many accounts: it is not kept decoded. */
+  /** Like `accountById`, for reading many accounts: does not displace the cached ones. */
   peekAccount(id: AccountId): Account | undefined;
   accountByEmail(email: string): Account | undefined;
   /** Deleted accounts whose UUID is known, unordered. */

@@ -301,7 +301,7 @@ export class NativeSession {
     this.#inFlight.end();
   }
 
-  /** The same for a list of names. */
+  /** Replies in pages, like `#askHistory`. A short list is a single reply. */
   async #askList(q: number, request: ListRequest): Promise<void> {
     for await (const { reply, more } of this.#dependencies.service.listReplies(this.#context, request)) {
       if (!more) this.#reply({ q }, reply);

@@ -1,6 +1,6 @@
 /**
  * Reads lists that are sorted by name, in pages: a long list, or many short ones, would hold up the node until it loses its leadership.
- * Each page continues behind the last name of the one before, so a reader holds no copy, and gets everything once that exists all the while.
+ * Each page starts after the last name of the previous one, so no copy of the list is kept. Entries that do not change appear exactly once.
  */
 import { CodedError } from '../../base/errors.ts';
 import { firstAbove } from '../../base/sorted.ts';
@@ -11,7 +11,7 @@ import type { Success } from '../../protocol/requests.ts';
 
 /** More entries than fit a frame, so that a list that fits one is a single reply. */
 export const pageItems = 2_500;
-/** Behind more, a list of several pages would take longer than its reader waits. */
+/** With a longer queue, a list of several pages would outlast the client's timeout. */
 export const maxWaitingLists = 64;
 
 interface Named {
@@ -23,7 +23,7 @@ export interface NameList<Item extends Named> {
   readonly items: readonly Item[];
   /** Only the items whose folded names begin so. */
   readonly prefix?: string;
-  /** Not for hidden items: the size of a page would reveal them. */
+  /** A search filter. Do not use it to hide items: page sizes would reveal them. Leave those out of `items`. */
   readonly matches?: (item: Item) => boolean;
   readonly answer: (items: readonly Item[]) => Success;
 }
@@ -33,7 +33,7 @@ export interface ListPage {
   readonly more: boolean;
 }
 
-/** All lists of a node share it: in one turn they get about two pages, however many they are. */
+/** Shared by all list requests of a node. Together they read at most about two pages in one turn of the event loop. */
 export class ListPager {
   readonly #turns: Pick<TurnQueue, 'wait' | 'waiting'>;
   /** Items that were read without waiting, since a list last had its turn. */

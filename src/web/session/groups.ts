@@ -58,7 +58,7 @@ export class Groups {
     else store.set({ groups: new Map(outcome.value.groups.map((group) => [group.conversation, group])) });
   }
 
-  /** False if one is new or gone, or the node is of an earlier version. */
+  /** False if the whole list is needed: a group is new or gone, or the node is too old to answer for one group. */
   async #loadSome(names: ReadonlySet<string>): Promise<boolean> {
     const { client, store } = this.#options;
     const outcomes = await Promise.all(Array.from(names, (group) => client.ask({ op: 'groups', group })));

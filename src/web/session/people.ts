@@ -21,7 +21,7 @@ const maxListed = 10_000;
 const reloadSpreadMs = 30 * 60_000;
 /** Unknown people whose profiles one event may request. */
 const maxLookups = 20;
-/** In some teams, all names begin alike. */
+/** Limits a search by prefix, which matches everybody in a team whose names all begin alike. */
 const maxFound = 200;
 
 type PeopleClient = Pick<Client, 'onEvent' | 'watch' | 'typing' | 'search' | 'ask'>;
