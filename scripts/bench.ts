@@ -49,6 +49,7 @@ const program: Program = {
       value: 'P',
       help: 'instead: P clients in groups of 50 on one node, which is then killed',
     },
+    { name: 'browsers', help: 'with --people: the clients run the code of the chat page' },
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
     { name: 'groups', value: 'G', help: 'with --growth: groups of each account (default 1)' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
@@ -65,9 +66,10 @@ const peerLevels = [1, 64, 256, 1_024];
 const fanOutLevels = [1, 16];
 const warmUpMs = 1_000;
 
-const { numbers, json, mode, picture } = readCommandLine(program, (args) => ({
+const { numbers, json, mode, picture, browsers } = readCommandLine(program, (args) => ({
   mode: modeOf(args),
   picture: args.text('picture'),
+  browsers: args.has('browsers'),
   numbers: {
     'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
     scroll: args.integer('scroll', 100, 100_000) ?? 0,
@@ -107,6 +109,7 @@ function modeOf(args: Arguments): () => Promise<number> {
   const stray = isGiven('peers') ? undefined : ['rounds', 'picture'].find(isGiven);
   if (stray !== undefined) throw new CodedError('USAGE', `--${stray} needs --peers`);
   if (isGiven('groups') && !isGiven('growth')) throw new CodedError('USAGE', '--groups needs --growth');
+  if (isGiven('browsers') && !isGiven('people')) throw new CodedError('USAGE', '--browsers needs --people');
   return first?.[1] ?? throughputOnly;
 }
 
@@ -177,7 +180,9 @@ async function peersOnly(): Promise<number> {
 }
 
 async function peopleOnly(): Promise<number> {
-  return printFacts(await onCluster((cluster) => measureCrowd(cluster, numbers), { tls: true }));
+  return printFacts(
+    await onCluster((cluster) => measureCrowd(cluster, { ...numbers, browsers }), { tls: true }),
+  );
 }
 
 async function growthOnly(): Promise<number> {

@@ -1,8 +1,10 @@
-/** A process with many clients of the library. Answers each order of `crowd.ts` with a report. */
+/** A process with many clients. Answers each order of `crowd.ts` with a report. */
 import '../../../src/cli/program/require-node.ts';
 import tls from 'node:tls';
-import { type Client, connect, type ServerAddress } from '../../../src/client/index.ts';
+import type { Dialer, ServerAddress } from '../../../src/client/index.ts';
+import { dialerFor } from '../../../src/client/ws-dialer.ts';
 import { trustKeys } from '../../../src/tls/trust.ts';
+import { type Member, openClient, openPage } from './crowd-members.ts';
 import type { Person } from './population.ts';
 
 export type CrowdOrder =
@@ -11,6 +13,7 @@ export type CrowdOrder =
       readonly node: ServerAddress;
       readonly publicKey: string;
       readonly people: readonly Person[];
+      readonly browsers: boolean;
     }
   /** One member of each group sends a message a second, until `rest`. They begin within `rampMs`. */
   | { readonly kind: 'write'; readonly bytes: number; readonly rampMs: number }
@@ -21,7 +24,11 @@ export interface CrowdReport {
   /** Clients by the number of their node; 0 for none. */
   readonly byNode: Readonly<Record<number, number>>;
   readonly sent: number;
-  readonly receipts: number;
+  /** Unanswered requests of the writers. */
+  readonly pending: number;
+  /** In both directions, without TLS and the headers of WebSocket. */
+  readonly frames: number;
+  readonly bytes: number;
   readonly deliveries: number;
   /** Attempts to connect, other than for a standby connection. */
   readonly dials: number;
@@ -38,8 +45,8 @@ tls.DEFAULT_ECDH_CURVE = 'X25519';
 
 /** The node of each client, or 0. Asking all clients for each report would take CPU time from their return. */
 const nodes: number[] = [];
-const writers = new Map<string, Client>();
-const counts = { sent: 0, receipts: 0, deliveries: 0, dials: 0 };
+const writers = new Map<string, Member>();
+const counts = { sent: 0, deliveries: 0, dials: 0, frames: 0, bytes: 0 };
 const latenciesMs: number[] = [];
 let writing: NodeJS.Timeout | undefined;
 
@@ -50,45 +57,70 @@ process.on('message', async (order: CrowdOrder) => {
   if (order.kind === 'rest') clearInterval(writing);
   const byNode: Record<number, number> = {};
   for (const node of nodes) byNode[node] = (byNode[node] ?? 0) + 1;
-  process.send?.({ ...counts, byNode, latenciesMs: latenciesMs.splice(0) } satisfies CrowdReport);
+  const pending = [...writers.values()].reduce((sum, { client }) => sum + client.pending, 0);
+  process.send?.({ ...counts, byNode, pending, latenciesMs: latenciesMs.splice(0) } satisfies CrowdReport);
 });
 
-async function connectAll({ node, publicKey, people }: CrowdOrder & { kind: 'connect' }): Promise<void> {
-  const trust = trustKeys(publicKey);
+async function connectAll(order: CrowdOrder & { kind: 'connect' }): Promise<void> {
+  const { node, publicKey, people, browsers } = order;
+  const dialer = counting(dialerFor(trustKeys(publicKey)));
+  const open = browsers ? openPage : openClient;
+  const onMessage = (text: string): void => {
+    counts.deliveries++;
+    latenciesMs.push(Math.round(performance.now() - Number.parseFloat(text)));
+  };
   for (let from = 0; from < people.length; from += waveClients) {
-    const wave = people.slice(from, from + waveClients).map(({ session, group }) => {
-      const client = connect({ nodes: [node], trust, session });
-      client.onMessage(({ text }) => {
-        counts.deliveries++;
-        latenciesMs.push(Math.round(performance.now() - Number.parseFloat(text)));
-      });
-      const at = nodes.push(0) - 1;
+    const wave = people.slice(from, from + waveClients).map(async (person) => {
+      const member = await open({ node, dialer, person, onMessage });
+      const { client } = member;
+      const at = nodes.push(client.node ?? 0) - 1;
       client.onStatus(({ kind }) => {
         if (kind === 'connecting') counts.dials++;
         nodes[at] = client.node ?? 0;
       });
-      writers.set(group, client);
-      return new Promise((resolve) => client.onStatus(({ kind }) => kind === 'resumed' && resolve(null)));
+      writers.set(person.group, member);
     });
     await Promise.all(wave);
   }
 }
 
+function counting(dialer: Dialer): Dialer {
+  return {
+    ...dialer,
+    dial(address, listener) {
+      const socket = dialer.dial(address, {
+        opened: () => listener.opened(),
+        closed: (reason) => listener.closed(reason),
+        received(text) {
+          counts.frames++;
+          counts.bytes += text.length;
+          listener.received(text);
+        },
+      });
+      return {
+        close: () => socket.close(),
+        send(text) {
+          counts.frames++;
+          counts.bytes += text.length;
+          socket.send(text);
+        },
+      };
+    },
+  };
+}
+
 /** A text begins with the time at which it was due, so that delays of this process count as latency. */
 function write(bytes: number, rampMs: number): void {
   globalThis.gc?.();
-  const schedule = [...writers].map(([group, client]) => ({
-    group,
-    client,
+  const schedule = [...writers.values()].map((member) => ({
+    member,
     dueMs: performance.now() + Math.random() * Math.max(writeMs, rampMs),
   }));
   writing = setInterval(() => {
     const nowMs = performance.now();
     for (const writer of schedule.filter(({ dueMs }) => dueMs <= nowMs)) {
       counts.sent++;
-      void writer.client.send(`#${writer.group}`, `${writer.dueMs} `.padEnd(bytes, 'x')).then(({ kind }) => {
-        if (kind === 'receipt') counts.receipts++;
-      });
+      writer.member.send(`${writer.dueMs} `.padEnd(bytes, 'x'));
       writer.dueMs += writeMs;
     }
   }, 5);

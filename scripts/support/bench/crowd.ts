@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { MIB } from '../../../src/base/limits.ts';
 import { findProgram } from '../../../src/base/package-files.ts';
 import { timings } from '../../../src/client/timings.ts';
 import { keyFiles } from '../../../src/tls/key-directory.ts';
@@ -29,6 +30,8 @@ export interface CrowdPlan {
   readonly people: number;
   readonly seconds: number;
   readonly bytes: number;
+  /** Run the code of the chat page, and not only the library. */
+  readonly browsers: boolean;
 }
 
 /** Rounds the people up to whole groups. Rejects unless there are as many deliveries as messages and readers imply. */
@@ -40,7 +43,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
   const emptyMib = await memoryOf([pid]);
   const crowd = new Crowd();
   try {
-    await crowd.connect(cluster, id, people);
+    await crowd.connect(cluster, id, people, plan.browsers);
     // A crowd takes this long to open its standby connections.
     await delay(settleMs + count * (timings.perConnectionMs.pause + timings.perConnectionMs.spread));
     const idleKibPerClient = Math.round((1_024 * ((await memoryOf([pid])) - emptyMib)) / count);
@@ -72,14 +75,16 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
 }
 
 async function measureChat(crowd: Crowd, pid: number, seconds: number) {
-  await crowd.ask({ kind: 'report' });
+  const before = await crowd.ask({ kind: 'report' });
   const startMs = performance.now();
   const cpu = await cpuPercentOver(1_000 * seconds, pid, crowd);
   const reports = await crowd.ask({ kind: 'report' });
   const latenciesMs = reports.flatMap((report) => report.latenciesMs);
   const sampleMs = reports[0]?.latenciesMs ?? [];
+  const perSecond = (count: number): number => Math.round((1_000 * count) / (performance.now() - startMs));
   return {
-    deliveriesPerSecond: Math.round((1_000 * latenciesMs.length) / (performance.now() - startMs)),
+    deliveriesPerSecond: perSecond(latenciesMs.length),
+    framesPerSecond: perSecond(sumOf(reports, 'frames') - sumOf(before, 'frames')),
     p50Ms: Math.round(quantile(latenciesMs, 0.5)),
     p99Ms: Math.round(quantile(latenciesMs, 0.99)),
     sampleP50Ms: Math.round(quantile(sampleMs, 0.5)),
@@ -94,28 +99,33 @@ async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, t
     .filter((other) => other !== id)
     .map((other) => cluster.process(other).pid);
   const usedMs = () => Promise.all([cpuOf(others), cpuOf(crowd.pids)]);
-  const dialsBefore = await crowd.sum(({ dials }) => dials);
+  const before = await crowd.ask({ kind: 'report' });
   const [nodesBeforeMs, loadBeforeMs] = await usedMs();
   const killedMs = performance.now();
   await cluster.end(id, 'SIGKILL');
   await crowd.until('everybody is on another node', ({ byNode }) => !(0 in byNode || id in byNode));
   const allBackMs = Math.round(performance.now() - killedMs);
   const [nodesAfterMs, loadAfterMs] = await usedMs();
-  const returnDials = (await crowd.sum(({ dials }) => dials)) - dialsBefore;
-  await crowd.ask({ kind: 'rest' });
+  const back = await crowd.ask({ kind: 'rest' });
   await crowd.until(
     'every message has reached its group',
-    ({ sent, receipts, deliveries }) => receipts === sent && deliveries === sent * groupMembers,
+    ({ sent, pending, deliveries }) => pending === 0 && deliveries === sent * groupMembers,
   );
   const allDeliveredMs = Math.round(performance.now() - killedMs);
+  const bytes = sumOf(await crowd.ask({ kind: 'report' }), 'bytes') - sumOf(before, 'bytes');
   return {
     allBackMs,
-    returnDials,
+    returnDials: sumOf(back, 'dials') - sumOf(before, 'dials'),
     returnNodesCpuMs: Math.round(nodesAfterMs - nodesBeforeMs),
     returnLoadCpuMs: Math.round(loadAfterMs - loadBeforeMs),
     allDeliveredMs,
+    mibUntilDelivered: Math.round(bytes / MIB),
     electionsAfterKill: (await cluster.leader()).term - term,
   };
+}
+
+function sumOf(reports: readonly CrowdReport[], figure: 'frames' | 'bytes' | 'dials'): number {
+  return reports.reduce((sum, report) => sum + report[figure], 0);
 }
 
 async function cpuPercentOver(durationMs: number, pid: number, crowd: Crowd) {
@@ -135,7 +145,12 @@ class Crowd {
     return this.#children.flatMap(({ pid }) => pid ?? []);
   }
 
-  async connect(cluster: RealCluster, id: number, people: readonly Person[]): Promise<void> {
+  async connect(
+    cluster: RealCluster,
+    id: number,
+    people: readonly Person[],
+    browsers: boolean,
+  ): Promise<void> {
     const { host, httpPort: port } = cluster.node(id);
     const publicKey = await readFile(join(cluster.root, 'keys', keyFiles.publicKey), 'utf8');
     const { path, flags } = findProgram('bench-crowd');
@@ -143,7 +158,7 @@ class Crowd {
       const child = fork(path, { execArgv: [...flags, ...collectorFlags] });
       this.#children.push(child);
       const share = people.slice(from, to);
-      await askChild(child, { kind: 'connect', node: { host, port }, publicKey, people: share });
+      await askChild(child, { kind: 'connect', node: { host, port }, publicKey, people: share, browsers });
     }
   }
 
@@ -151,12 +166,8 @@ class Crowd {
     return Promise.all(this.#children.map((child) => askChild(child, order)));
   }
 
-  countOn(node: number): Promise<number> {
-    return this.sum(({ byNode }) => byNode[node] ?? 0);
-  }
-
-  async sum(figureOf: (report: CrowdReport) => number): Promise<number> {
-    return (await this.ask({ kind: 'report' })).reduce((sum, report) => sum + figureOf(report), 0);
+  async countOn(node: number): Promise<number> {
+    return (await this.ask({ kind: 'report' })).reduce((sum, { byNode }) => sum + (byNode[node] ?? 0), 0);
   }
 
   async until(what: string, holds: (report: CrowdReport) => boolean): Promise<void> {

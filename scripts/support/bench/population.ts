@@ -40,6 +40,7 @@ export interface PopulationSize {
 }
 
 export interface Person {
+  readonly name: string;
   readonly session: Session;
   readonly group: string;
 }
@@ -51,6 +52,7 @@ export async function populate(cluster: RealCluster, size: PopulationSize): Prom
   const [first, ...others] = await Promise.all(cluster.nodes.map(({ id }) => openNode(cluster, id)));
   assert(first !== undefined, 'a cluster has a node');
   const people = Array.from({ length: size.sessions }, (_, at) => ({
+    name: nameOf(at),
     session: newSession(systemSecrets),
     group: groupOf(at),
   }));
@@ -118,7 +120,7 @@ function* accountProposals(
 ): Iterable<Proposal> {
   for (let at = 0; at < accounts; at++) {
     const passwordHash = systemSecrets.hex(hashBytes);
-    yield { numbering: null, actor: null, command: { kind: 'register', name: `person${at}`, passwordHash } };
+    yield { numbering: null, actor: null, command: { kind: 'register', name: nameOf(at), passwordHash } };
     const { id: account, credential } = accountOf(machine, at);
     for (let number = 0; number < groupsEach; number++) {
       const name = number === 0 ? groupOf(at) : `other${number}-${at % Math.ceil(accounts / groupMembers)}`;
@@ -153,9 +155,13 @@ function* messageProposals(machine: ChatMachine, size: PopulationSize): Iterable
 }
 
 function accountOf(machine: ChatMachine, person: number) {
-  const account = machine.accountByName(`person${person}`);
+  const account = machine.accountByName(nameOf(person));
   assert(account !== undefined, 'the person is registered');
   return account;
+}
+
+function nameOf(person: number): string {
+  return `person${person}`;
 }
 
 function groupOf(person: number): string {
