@@ -22,6 +22,11 @@ export interface PresenceView {
   online(): readonly { readonly account: AccountId; readonly sinceMs: number }[];
 }
 
+interface GroupFilter {
+  readonly group?: string;
+  readonly joined?: boolean;
+}
+
 const dayMs = 24 * 3_600_000;
 
 export class ConversationReads {
@@ -43,12 +48,23 @@ export class ConversationReads {
   }
 
   /** `account` null: the reader is not logged in. */
-  groups(account: AccountId | null, only: string | undefined): NameList<GroupView> {
-    const groups = only === undefined ? this.#view.groups() : [this.#view.groupByName(only)];
+  groups(account: AccountId | null, filter: GroupFilter): NameList<GroupView> {
     return {
-      items: groups.filter((group): group is GroupView => group?.isVisibleTo(account) === true),
+      items: this.#groupsIn(account, filter).filter((group) => group.isVisibleTo(account)),
       answer: (page) => ({ op: 'groups', groups: page.map((group) => this.#entryOf(group, account)) }),
     };
+  }
+
+  #groupsIn(account: AccountId | null, { group: name, joined = false }: GroupFilter): readonly GroupView[] {
+    if (name !== undefined) {
+      const group = this.#view.groupByName(name);
+      return group === undefined || (joined && (account === null || !group.includes(account))) ? [] : [group];
+    }
+    if (!joined) return this.#view.groups();
+    const own = account === null ? [] : this.#view.conversationsOf(account);
+    return own
+      .filter((each) => each.kind === 'group')
+      .sort((a, b) => (foldName(a.name) < foldName(b.name) ? -1 : 1));
   }
 
   /** Accounts outside a closed group learn that it exists, not who is in it. */

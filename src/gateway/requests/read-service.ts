@@ -82,7 +82,7 @@ export class ReadService {
       case 'search':
         return pager.pages(() => listUsers(view, presence, request), request.op === 'users' ? {} : request);
       case 'groups':
-        return pager.pages(() => this.#reads.groups(identity?.account ?? null, request.group), request);
+        return pager.pages(() => this.#reads.groups(identity?.account ?? null, request), request);
       case 'people':
         return pager.pages(() => listPeople(view, request.user), request);
       case 'members':

@@ -250,7 +250,12 @@ const member = closed({ name: text, online: Type.Boolean(), owner: Type.Boolean(
 export const groupReads = {
   groups: {
     scope: 'read',
-    fields: { group: Type.Optional(group.group), ...namePage, ...staleness },
+    fields: {
+      group: Type.Optional(group.group),
+      joined: Type.Optional(Type.Boolean({ description: 'True: only those that one is a member of.' })),
+      ...namePage,
+      ...staleness,
+    },
     answer: { groups: Type.Array(groupEntry) },
     http: {
       route: 'GET /groups',

@@ -140,6 +140,20 @@ t.test('lists: a node answers long ones over every protocol, and other requests 
       group,
     );
   }
+  for (const group of ['b', 'C', 'a'])
+    await client.request({ op: 'create-group', group, private: group === 'b' });
+  for (const [filter, names] of [
+    [{ joined: true }, 'a,b,C'],
+    [{ joined: true, after: 'A', limit: 1 }, 'b'],
+    [{ joined: true, group: 'c' }, 'C'],
+    [{ joined: true, group: 'open' }, ''],
+    [{ joined: false }, 'a,b,C,Open'],
+  ] as const) {
+    const { groups } = Object(await client.ask({ op: 'groups', ...filter })).value;
+    t.equal(groups.map(({ name }: { name: string }) => name).join(), names, JSON.stringify(filter));
+  }
+  const asStranger = await fetch(`http://127.0.0.1:${httpPort}/api/v1/groups?joined=true`);
+  t.same(await asStranger.json(), { groups: [] });
   t.equal(Object(await client.ask({ op: 'search', pattern: 'p', limit: 3 })).value.users.length, 3);
   const asked = Array.from({ length: maxWaitingLists + 1 }, (_, q) => ({ op: 'search', pattern: '*x', q }));
   raw.send(asked);
