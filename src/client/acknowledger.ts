@@ -1,4 +1,4 @@
-/** Sends read marks and the acknowledgement of delivered messages, batched. Whatever a lost connection may have swallowed is sent again. */
+/** Sends read marks and the acknowledgement of delivered messages, batched. A new connection repeats the acknowledgement. */
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/prng.ts';
 
@@ -11,7 +11,7 @@ export interface AcknowledgerOptions {
   /** Log index of the last message that the handler finished. */
   readonly handledIndex: () => number;
   readonly send: (parts: readonly string[]) => void;
-  /** Average extra delay of acknowledgements on a crowded node; 0 on others. */
+  /** Average extra delay of what may wait, on a crowded node; 0 on others. */
   readonly slackMs: () => number;
   readonly random: Random;
   readonly isReady: () => boolean;
@@ -23,6 +23,7 @@ export class Acknowledger {
   readonly #options: AcknowledgerOptions;
   /** Unsent read marks: conversation → sequence. */
   #readMarks = new Map<string, number>();
+  #hasPromptMark = false;
   #sentIndex = 0;
   #promptIndex = 0;
   #isPostponed = false;
@@ -36,12 +37,12 @@ export class Acknowledger {
     return this.#flushAtMs;
   }
 
-  markRead(conversation: string, sequence: number): void {
-    if (sequence <= (this.#readMarks.get(conversation) ?? 0)) return;
-    this.#readMarks.set(conversation, sequence);
+  markRead(conversation: string, sequence: number, mayWait: boolean): void {
+    this.#readMarks.set(conversation, Math.max(sequence, this.#readMarks.get(conversation) ?? 0));
+    this.#hasPromptMark ||= !mayWait;
     if (this.#readMarks.size >= maxReadMarks) this.flush();
     if (this.#readMarks.size >= maxReadMarks) this.#readMarks.clear();
-    this.#schedule(false);
+    this.#schedule(mayWait);
   }
 
   /** The sender of the message at this log index sees when it is delivered. */
@@ -56,13 +57,13 @@ export class Acknowledger {
   /** The session continues on a new connection: the last acknowledgement may not have arrived. */
   resumed(): void {
     this.#sentIndex = 0;
-    if (this.#options.handledIndex() > 0 || this.#readMarks.size > 0)
-      this.#schedule(this.#readMarks.size === 0);
+    if (this.#options.handledIndex() > 0 || this.#readMarks.size > 0) this.#schedule(!this.#hasPromptMark);
   }
 
   /** Another session begins. */
   reset(): void {
     this.#readMarks.clear();
+    this.#hasPromptMark = false;
     this.#promptIndex = 0;
     this.#sentIndex = 0;
     this.#flushAtMs = null;
@@ -75,6 +76,7 @@ export class Acknowledger {
       JSON.stringify({ op: 'read', conversation, sequence }),
     );
     this.#readMarks.clear();
+    this.#hasPromptMark = false;
     const index = this.#options.handledIndex();
     if (index > this.#sentIndex) {
       this.#sentIndex = index;

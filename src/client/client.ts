@@ -84,7 +84,7 @@ export class Client extends ClientRequests {
       clock,
       handledIndex: () => this.#inbox.handled,
       isReady: () => this.#connector.isReady,
-      slackMs: () => this.#connector.slackMs,
+      slackMs: () => this.crowd * timings.perConnectionMs.slack,
       random,
       send: (parts) => this.#connector.send(parts, 'end-of-turn'),
       wake: (atMs) => this.#wake(atMs),
@@ -177,9 +177,14 @@ export class Client extends ClientRequests {
     return this.#eventListeners.add(listener);
   }
 
-  /** Marks the conversation as read up to this sequence. Sent with a short delay, batched. */
-  markRead(conversation: string, sequence: number): void {
-    if (!this.#isClosed) this.#acknowledger.markRead(conversation, sequence);
+  /** Marks the conversation as read up to this sequence. Sent with a short delay, batched. `mayWait`: for seconds, on a crowded node. */
+  markRead(conversation: string, sequence: number, { mayWait = false } = {}): void {
+    if (!this.#isClosed) this.#acknowledger.markRead(conversation, sequence, mayWait);
+  }
+
+  /** Sends the read marks and acknowledgements that wait, if connected. */
+  flush(): void {
+    this.#acknowledger.flush();
   }
 
   /** Returns the function that removes the listener. */
@@ -203,6 +208,11 @@ export class Client extends ClientRequests {
   /** Number of the connected node. */
   get node(): number | null {
     return this.#connector.node;
+  }
+
+  /** About how many connections a crowded node has, else 0. Up to the status `resumed` on another node, those of the previous one. */
+  get crowd(): number {
+    return this.#connector.crowd;
   }
 
   get session(): Session {

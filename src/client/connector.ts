@@ -76,8 +76,8 @@ export class Connector {
     return this.#active?.node ?? null;
   }
 
-  get slackMs(): number {
-    return this.#active?.slackMs ?? 0;
+  get crowd(): number {
+    return this.#candidate.crowd;
   }
 
   get isReady(): boolean {

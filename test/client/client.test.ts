@@ -540,6 +540,36 @@ t.test('client: in a crowd, acknowledges messages of groups late and direct ones
   t.equal(await acknowledgedAfter('#team', 102, 17_000), 102);
 });
 
+t.test('client: a read mark that may wait does so in a crowd only, also through a failover', async (t) => {
+  const { clock, cluster, client } = await loggedIn();
+  const marksAfter = async (waitMs: number) => {
+    await clock.advance(waitMs);
+    return cluster.heard
+      .splice(0)
+      .flatMap(({ request }) => (request.op === 'read' ? [request.sequence] : []));
+  };
+  client.markRead('g:1', 1, { mayWait: true });
+  t.same(await marksAfter(150), [1]);
+  cluster.tellUser('ann', { ev: 'load', connections: 8_192 });
+  await clock.advance(10);
+  for (const sequence of [3, 2]) client.markRead('g:1', sequence, { mayWait: true });
+  t.same(await marksAfter(150), []);
+  t.same(await marksAfter(17_000), [3]);
+  client.markRead('g:1', 4, { mayWait: true });
+  client.markRead('g:1', 4);
+  t.same(await marksAfter(150), [4], 'the default is prompt');
+  client.markRead('g:1', 5, { mayWait: true });
+  client.flush();
+  t.same(await marksAfter(10), [5]);
+  cluster.kill(1);
+  cluster.setLeader(2);
+  await clock.advance(10);
+  client.markRead('g:1', 6, { mayWait: true });
+  for (let passed = 0; client.node === null && passed < 6_000; passed++) await clock.advance(1);
+  t.same(await marksAfter(150), []);
+  t.same(await marksAfter(17_000), [6]);
+});
+
 t.test('client: a login that succeeds while the client moves to another node remains valid', async (t) => {
   const { clock, cluster, client, kinds } = world();
   cluster.accounts.set('ann', 'pw').set('bob', 'pw');
