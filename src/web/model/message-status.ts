@@ -1,5 +1,5 @@
 /** Delivery status of the user's own messages. */
-import type { Conversation } from './conversations.ts';
+import { type Conversation, isWrittenBy } from './conversations.ts';
 import type { OutboxState } from './outbox.ts';
 
 export type MessageStatus = 'waiting' | 'sent' | 'committed' | 'delivered' | 'read' | 'refused' | 'unknown';
@@ -9,6 +9,13 @@ export function statusOfMessage({ others }: Pick<Conversation, 'others'>, sequen
   if (others === null) return 'committed';
   if (others.read >= sequence) return 'read';
   return others.delivered >= sequence ? 'delivered' : 'committed';
+}
+
+/** Whether the status of a loaded message of the user can still change. */
+export function awaitsProgress({ others, window }: Conversation, me: string): boolean {
+  return (
+    others !== null && window.messages.some((each) => each.sequence > others.read && isWrittenBy(each, me))
+  );
 }
 
 export function statusOfEntry(state: OutboxState, isConnected: boolean): MessageStatus {

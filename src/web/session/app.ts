@@ -236,7 +236,7 @@ export class App {
     this.#storeSession({ ...session, user });
     if (isNew) void this.#ports.claim(session.id);
     this.store.set({ phase: 'chat', me: user, loginReason: null });
-    void chat.start(user);
+    chat.start(user);
     if (isNew) void chat.notifier.updatePush();
   }
 

@@ -27,6 +27,8 @@ const resultMs = 8_000;
 const pollMs = 20;
 /** Refresh interval for the read progress of groups. */
 const refreshMs = 10_000;
+/** For each connection of a crowded node. Lists are loaded again after `pause`, within `spread`, and refreshed less often. */
+const perConnectionMs = { pause: 1, spread: 4, refresh: 4 };
 
 export interface ChatSessionHooks {
   /** The session is logged in; called on every connection. */
@@ -54,7 +56,8 @@ export class ChatSession {
   readonly #store: Store<AppState>;
   readonly #hooks: ChatSessionHooks;
   readonly #failover: FailoverMonitor;
-  #timer: Timer | null = null;
+  #refresh: Timer | null = null;
+  #reload: Timer | null = null;
   #isClosed = false;
 
   /** `session` null: starts a new one, which is not logged in. */
@@ -86,19 +89,34 @@ export class ChatSession {
     this.reader = reader;
     this.threads = new ThreadReader(client, store);
     this.organizer = new Organizer(client, store, reader);
-    this.router = new Router({ client, store, reader, threads: this.threads, organizer: this.organizer });
     this.notifier = new Notifier(client, store, ports);
     this.details = new DetailsLoader(client, store);
     this.people = new People(client, store, ports);
     this.groups = new Groups({ client, store, reader, details: this.details });
+    const { threads, organizer, groups } = this;
+    this.router = new Router({ store, reader, threads, organizer, groups });
     this.tokens = new AccessTokens({ client, secrets: ports.secrets, digest: ports.digest });
     this.#ownership = new OwnershipTracker({ client, store, storage: ports.browser });
   }
 
   /** Call on every connection: loads what only transient events report. */
-  async start(user: string): Promise<void> {
+  start(user: string): void {
     this.#scheduleRefresh();
     this.sender.release(user);
+    const { crowd } = this.client;
+    if (crowd === 0 || !this.#store.state.isListLoaded) {
+      void this.#load(user);
+      return;
+    }
+    // A whole crowd comes back at once, and needs its messages first.
+    const { clock, random } = this.#ports;
+    const delayMs = crowd * (perConnectionMs.pause + perConnectionMs.spread * random.fraction());
+    this.#reload ??= clock.after(delayMs, () => void this.#load(user));
+  }
+
+  async #load(user: string): Promise<void> {
+    this.#reload?.cancel();
+    this.#reload = null;
     await Promise.all([
       this.people.start(),
       this.reader.list(),
@@ -117,8 +135,10 @@ export class ChatSession {
   }
 
   #scheduleRefresh(): void {
-    this.#timer?.cancel();
-    this.#timer = this.#ports.clock.after(refreshMs, () => {
+    const { clock, random } = this.#ports;
+    const extraMs = this.client.crowd * perConnectionMs.refresh * random.fraction();
+    this.#refresh?.cancel();
+    this.#refresh = clock.after(refreshMs + extraMs, () => {
       this.#scheduleRefresh();
       if (this.#store.state.node !== null) this.reader.refresh();
     });
@@ -128,7 +148,8 @@ export class ChatSession {
   close(): void {
     this.#isClosed = true;
     this.sender.stop();
-    this.#timer?.cancel();
+    this.#refresh?.cancel();
+    this.#reload?.cancel();
     this.people.stop();
     this.details.stop();
     void this.client.close();
@@ -152,7 +173,7 @@ export class ChatSession {
         return;
       case 'leader':
         // Reads may have failed while there was no leader.
-        if (this.#store.state.leader === null && this.client.user !== null) void this.start(this.client.user);
+        if (this.#store.state.leader === null && this.client.user !== null) this.start(this.client.user);
         this.#store.set({ leader: status.leader });
         void this.#awaitAnswers();
         return;

@@ -1,6 +1,7 @@
-/** The groups that the user can see, and changes to them. The dialogs show the outcomes. */
+/** The user's groups, on demand all visible ones, and changes to them. The dialogs show the outcomes. */
 
 import type { Client } from '../../client/client.ts';
+import type { Outcome } from '../../client/types.ts';
 import type { ChangeRequest } from '../../protocol/operations.ts';
 import type { Reply } from '../../protocol/requests.ts';
 import type { AppState } from '../model/app-state.ts';
@@ -18,17 +19,28 @@ export interface GroupsOptions {
 
 const maxSingleLoads = 20;
 
+/** A node of an earlier version lists all visible groups instead. */
+export async function askOwnGroups(client: Pick<Client, 'ask'>): Promise<Outcome<'groups'>> {
+  const outcome = await client.ask({ op: 'groups', joined: true });
+  return outcome.kind === 'rejection' && outcome.code === 'BAD_REQUEST'
+    ? client.ask({ op: 'groups' })
+    : outcome;
+}
+
 export class Groups {
   readonly #options: GroupsOptions;
   readonly #list = new Reloader(() => this.#load());
-  /** Names of the groups that the next load is for; null: all groups. */
+  /** Names of the groups that the next load is for; null: all of the user's. */
   #outdated: Set<string> | null = new Set();
+  /** Requests for all visible groups, and how many of them a load has met. */
+  #askedAll = 0;
+  #loadedAll = 0;
 
   constructor(options: GroupsOptions) {
     this.#options = options;
     options.client.onEvent((event) => {
       if (event.ev !== 'group' && (event.ev !== 'changed' || event.what !== 'group')) return;
-      // All members get the event at once: too many to send each the whole list.
+      // All members get the event at once: too many to send each its list.
       this.#outdated?.add(event.group);
       if ('kind' in event && event.kind === 'deleted') this.#outdated = null;
       void this.#list.run();
@@ -38,6 +50,14 @@ export class Groups {
   list(): Promise<void> {
     this.#outdated = null;
     return this.#list.run();
+  }
+
+  /** Includes the groups that the user could join. False if the list did not arrive. */
+  async listAll(): Promise<boolean> {
+    this.#askedAll += 1;
+    const asked = this.#askedAll;
+    await this.list();
+    return this.#loadedAll >= asked;
   }
 
   /** Resolves when the state shows the change. */
@@ -53,12 +73,21 @@ export class Groups {
     this.#outdated = new Set();
     if (names !== null && names.size <= maxSingleLoads && (await this.#loadSome(names))) return;
     const { client, store } = this.#options;
-    const outcome = await client.groups();
-    if (outcome.kind !== 'receipt') this.#outdated = null;
-    else store.set({ groups: new Map(outcome.value.groups.map((group) => [group.conversation, group])) });
+    const asked = this.#askedAll;
+    const wantsAll = asked > this.#loadedAll;
+    const outcome = await (wantsAll ? client.ask({ op: 'groups' }) : askOwnGroups(client));
+    if (outcome.kind !== 'receipt') {
+      this.#outdated = null;
+      return;
+    }
+    this.#loadedAll = asked;
+    // An open dialog may show them.
+    const others = wantsAll ? [] : [...store.state.groups.values()].filter(({ joined }) => !joined);
+    const groups = [...others, ...outcome.value.groups];
+    store.set({ groups: new Map(groups.map((group) => [group.conversation, group])) });
   }
 
-  /** False if the whole list is needed: a group is new or gone, or the node is too old to answer for one group. */
+  /** False if the list is needed: a group is new or gone, or the node is too old to answer for one group. */
   async #loadSome(names: ReadonlySet<string>): Promise<boolean> {
     const { client, store } = this.#options;
     const outcomes = await Promise.all(Array.from(names, (group) => client.ask({ op: 'groups', group })));

@@ -3,11 +3,12 @@ import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
 import type { AppState } from '../model/app-state.ts';
 import { applyOwner, decodeOwnership, setWebhooks } from '../model/ownership.ts';
+import { askOwnGroups } from './groups.ts';
 import type { KeyValueStore } from './ports.ts';
 import type { Store } from './store.ts';
 
 export interface OwnershipOptions {
-  readonly client: Pick<Client, 'onEvent' | 'groups' | 'request'>;
+  readonly client: Pick<Client, 'onEvent' | 'ask' | 'request'>;
   readonly store: Store<AppState>;
   readonly storage: KeyValueStore;
 }
@@ -44,7 +45,7 @@ export class OwnershipTracker {
 
   async #loadOwners(): Promise<void> {
     const ownerEvents = this.#ownerEvents;
-    const outcome = await this.#options.client.groups();
+    const outcome = await askOwnGroups(this.#options.client);
     if (outcome.kind !== 'receipt') return;
     if (ownerEvents !== this.#ownerEvents) {
       await this.#loadOwners();

@@ -6,6 +6,7 @@ import type { MessageEntry } from '../../protocol/requests.ts';
 import { applyAmendment } from '../model/amendments.ts';
 import type { AppState } from '../model/app-state.ts';
 import { changeConversation, selectOpen } from '../model/app-state.ts';
+import { deservesNotification } from '../model/attention.ts';
 import {
   addressOfMessage,
   addressOrId,
@@ -25,6 +26,7 @@ import {
   sortConversations,
   withMarker,
 } from '../model/conversations.ts';
+import { awaitsProgress } from '../model/message-status.ts';
 import { mentionsUser } from '../model/message-text.ts';
 import {
   appendNewer,
@@ -62,7 +64,7 @@ export interface NewMessage {
 }
 
 export interface ReaderOptions {
-  readonly client: Pick<Client, 'onMessage' | 'onEvent' | 'conversations' | 'history' | 'markRead'>;
+  readonly client: Pick<Client, 'onMessage' | 'onEvent' | 'conversations' | 'history' | 'markRead' | 'flush'>;
   readonly store: Store<AppState>;
   readonly onNewMessage: (arrived: NewMessage) => void;
   /** Called before the new name is shown. */
@@ -90,12 +92,11 @@ export class Reader {
    * Call periodically: refreshes what no event reports, namely the read progress of groups and what the user has read on other devices.
    */
   refresh(): void {
-    const isUnread = [...this.#state.conversations.values()].some(({ unread }) => unread > 0);
-    if (
-      this.#attention.isVisible &&
-      (isUnread || !this.#state.isListLoaded || this.#openConversation?.kind === 'group')
-    )
-      void this.list();
+    const { conversations, isListLoaded, me } = this.#state;
+    const isUnread = [...conversations.values()].some(({ unread }) => unread > 0);
+    const open = this.#openConversation;
+    const isAwaited = open?.kind === 'group' && awaitsProgress(open, me);
+    if (this.#attention.isVisible && (isUnread || isAwaited || !isListLoaded)) void this.list();
   }
 
   /** Reloads the list of conversations. */
@@ -215,6 +216,8 @@ export class Reader {
   /** Marks visible messages as read. */
   setAttention(attention: Attention): void {
     const isVisibleAgain = attention.isVisible && !this.#attention.isVisible;
+    // The user may close the page next, or turn to another device.
+    if (!attention.isVisible && this.#attention.isVisible) this.#options.client.flush();
     this.#attention = attention;
     // The user may have read on another device meanwhile.
     if (isVisibleAgain) this.refresh();
@@ -248,7 +251,12 @@ export class Reader {
       outbox: isOwn ? applyOwnMessage(state.outbox, message) : state.outbox,
     }));
     if (!isOpen) this.#updateWindow(message.conversation, (window) => trimWindow(window, maxClosedMessages));
-    if (isSeen && !isOwn) this.#options.client.markRead(message.conversation, message.sequence);
+    if (isSeen && !isOwn) {
+      // Web Push waits only briefly for the mark, and the sender of a direct message sees it.
+      const mayWait =
+        open?.kind !== 'direct' && open !== null && !deservesNotification(open, { isMentioned });
+      this.#options.client.markRead(message.conversation, message.sequence, { mayWait });
+    }
     if (message.thread !== undefined) this.#lateChanges.addReply(message);
     this.#options.onNewMessage({ message, isNews: !isOwn && isNew, isSeen, isMentioned });
   }

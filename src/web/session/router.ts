@@ -1,20 +1,20 @@
 /** Shows what a route names. */
 
-import type { Client } from '../../client/client.ts';
 import type { AppState } from '../model/app-state.ts';
 import { findByAddress } from '../model/conversations.ts';
 import type { ConversationRoute, Route } from '../model/route.ts';
+import type { Groups } from './groups.ts';
 import type { Organizer } from './organizer.ts';
 import type { Reader } from './reader.ts';
 import type { Store } from './store.ts';
 import type { ThreadReader } from './thread-reader.ts';
 
 export interface RouterOptions {
-  readonly client: Client;
   readonly store: Store<AppState>;
   readonly reader: Reader;
   readonly threads: ThreadReader;
   readonly organizer: Organizer;
+  readonly groups: Groups;
 }
 
 export class Router {
@@ -27,13 +27,15 @@ export class Router {
   }
 
   async show(route: Route): Promise<void> {
-    const { store, reader, threads } = this.#options;
+    const { store, reader, threads, groups } = this.#options;
     this.#route = route;
     store.set({ overview: route.kind === 'unread' || route.kind === 'threads' ? route.kind : null });
     if (route.kind === 'conversation') return await this.#showConversation(route);
     threads.close();
     reader.leave();
-    if (route.kind === 'join') store.set({ dialog: { ...route, kind: 'join-by-link' } });
+    if (route.kind !== 'join') return;
+    store.set({ dialog: { ...route, kind: 'join-by-link' } });
+    await groups.listAll();
   }
 
   async #showConversation(route: ConversationRoute): Promise<void> {
@@ -63,12 +65,11 @@ export class Router {
 
   /** Offers to join the group with this address or id, if it exists. */
   async offerToJoin(address: string): Promise<void> {
-    const { client, store, reader } = this.#options;
+    const { store, reader, groups } = this.#options;
     const route = this.#route;
-    const outcome = await client.groups();
     // Whether the group exists is unknown.
-    if (outcome.kind !== 'receipt') return;
-    const group = outcome.value.groups.find(({ name, conversation }) =>
+    if (!(await groups.listAll())) return;
+    const group = [...store.state.groups.values()].find(({ name, conversation }) =>
       [conversation, `#${name.toLowerCase()}`].includes(address.toLowerCase()),
     );
     // The user joined on another device, and the event has not arrived yet.

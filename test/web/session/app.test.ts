@@ -307,6 +307,33 @@ t.test('app: notifies the user of a new message unless its conversation is visib
   await settle();
 });
 
+for (const [connections, atOnce] of [
+  [0, 1],
+  [8_192, 0],
+] as const) {
+  t.test(
+    `app: after the loss of a node with a crowd of ${connections}, loads its lists ${atOnce ? 'at once' : 'later'}`,
+    async (t) => {
+      const browser = new Browser();
+      const { cluster, clock } = browser;
+      const app = await browser.loggedIn();
+      app.store.set({ isListLoaded: true });
+      cluster.tellUser('ann', { ev: 'load', connections });
+      await clock.advance(2_000);
+      cluster.heard.length = 0;
+      const loads = () => cluster.heard.filter(({ request }) => request.op === 'threads').length;
+      cluster.kill(1);
+      cluster.setLeader(2);
+      await clock.advance(5_000);
+      t.ok([2, 3].includes(app.store.state.node ?? 0));
+      t.equal(Math.min(loads(), 1), atOnce);
+      const early = loads();
+      await clock.advance(45_000);
+      t.equal(loads() - early, 1 - atOnce);
+    },
+  );
+}
+
 function endSessions(cluster: FakeCluster, except: string): void {
   for (const [id, session] of cluster.sessions) if (id !== except) session.ended = true;
 }

@@ -5,44 +5,73 @@ import { Groups, type GroupsOptions } from '../../../src/web/session/groups.ts';
 import { Store } from '../../../src/web/session/store.ts';
 import { settle } from '../../harness/virtual-clock.ts';
 
-t.test('groups: an event loads its group alone, and all if that is not enough', async (t) => {
+const entry = (name: string, joined = true, members = 1) => ({
+  conversation: `g:${name}`,
+  name,
+  joined,
+  members,
+});
+
+/** Requests are named `all`, `own`, or after their group. */
+function page() {
   const store = new Store(initialState(defaultSettings));
-  let onNode = [
-    { conversation: 'g:1', name: 'one', members: 1 },
-    { conversation: 'g:2', name: 'two', members: 1 },
-  ];
-  let refused = '';
+  const node = { groups: [entry('one'), entry('two')], refusals: {} as Record<string, string> };
   let listener = (_event: ClientEvent): void => undefined;
   const asked: string[] = [];
-  const ask = async ({ group = 'all' } = {}) => {
-    asked.push(group);
-    if (group === refused) return { kind: 'rejection' };
-    return { kind: 'receipt', value: { groups: onNode.filter(({ name }) => ['all', name].includes(group)) } };
+  const ask = async ({ group, joined }: { group?: string; joined?: boolean }) => {
+    const what = group ?? (joined ? 'own' : 'all');
+    asked.push(what);
+    if (what in node.refusals) return { kind: 'rejection', code: node.refusals[what] };
+    const groups = node.groups.filter((each) => ['all', each.name, each.joined && 'own'].includes(what));
+    return { kind: 'receipt', value: { groups } };
   };
   const onEvent = (added: typeof listener) => {
     listener = added;
   };
-  const groups = new Groups({ client: { ask, groups: ask, onEvent }, store } as unknown as GroupsOptions);
+  const groups = new Groups({ client: { ask, onEvent }, store } as unknown as GroupsOptions);
   const after = async (kind: string, group: string): Promise<string> => {
     asked.length = 0;
     listener({ ev: 'group', kind, group } as ClientEvent);
     await settle();
-    t.same([...store.state.groups.values()], onNode);
     return asked.join();
   };
+  return { node, groups, after, shown: () => [...store.state.groups.values()] };
+}
+
+t.test('groups: an event loads its group alone, and those of the user if that is not enough', async (t) => {
+  const { node, groups, after, shown } = page();
   await groups.list();
-  onNode = onNode.map((group) => (group.name === 'one' ? { ...group, members: 2 } : group));
-  t.equal(await after('joined', 'one'), 'one');
-  onNode = [...onNode, { conversation: 'g:3', name: 'new', members: 1 }];
-  t.equal(await after('created', 'new'), 'new,all');
-  onNode = onNode.slice(1);
-  t.equal(await after('deleted', 'one'), 'all');
-  onNode = onNode.slice(1);
-  t.equal(await after('removed', 'two'), 'two,all', 'a private group is hidden from now on');
-  refused = 'new';
-  t.equal(await after('joined', 'new'), 'new,all', 'a node of an earlier version');
-  refused = 'all';
+  for (const [kind, group, onNode, requests] of [
+    ['joined', 'one', [entry('one', true, 2), entry('two')], 'one'],
+    ['created', 'new', [entry('one'), entry('two'), entry('new')], 'new,own'],
+    ['deleted', 'one', [entry('two'), entry('new')], 'own'],
+    ['removed', 'two', [entry('new')], 'two,own'],
+  ] as const) {
+    node.groups = [...onNode];
+    t.equal(await after(kind, group), requests, kind);
+    t.same(shown(), onNode);
+  }
+  node.refusals = { new: 'BAD_REQUEST', own: 'BAD_REQUEST' };
+  t.equal(await after('joined', 'new'), 'new,own,all', 'a node of an earlier version');
+  node.refusals = { own: 'UNAVAILABLE' };
   await groups.list();
-  refused = '';
-  t.equal(await after('joined', 'new'), 'all', 'a failed load is made up for');
+  node.refusals = {};
+  t.equal(await after('joined', 'new'), 'own', 'a failed load is made up for');
+});
+
+t.test('groups: other groups are loaded on demand, and stay until the next demand', async (t) => {
+  const { node, groups, after, shown } = page();
+  const names = () => new Set(shown().map(({ name }) => name));
+  node.groups = [entry('one'), entry('other', false)];
+  await groups.list();
+  t.same(names(), new Set(['one']));
+  t.same(await Promise.all([groups.list(), groups.listAll()]), [undefined, true]);
+  t.equal(await after('deleted', 'gone'), 'own');
+  t.same(names(), new Set(['one', 'other']));
+  node.groups = [entry('one')];
+  node.refusals = { all: 'UNAVAILABLE' };
+  t.equal(await groups.listAll(), false);
+  node.refusals = {};
+  await groups.list();
+  t.same(names(), new Set(['one']), 'a failed load is made up for');
 });

@@ -38,7 +38,7 @@ class Browser {
       onEvent: (listener: EventListener) => {
         this.tell = listener;
       },
-      groups: async () => ({
+      ask: async () => ({
         kind: 'receipt',
         value: { op: 'groups', groups: [{ ...group, owner: this.owner }] },
       }),

@@ -18,11 +18,14 @@ class ChatSession {
   messages: readonly MessageEntry[] = [];
   answer: Promise<void> = Promise.resolve();
   tell: (event: ClientEvent) => void = () => undefined;
+  deliver: Parameters<Client['onMessage']>[0] = null;
   readonly reader: Reader;
 
   constructor() {
     const client: Client = {
-      onMessage: () => undefined,
+      onMessage: (handler) => {
+        this.deliver = handler;
+      },
       onEvent: (listener) => {
         this.tell = listener;
         return () => undefined;
@@ -37,7 +40,9 @@ class ChatSession {
         await this.answer;
         return { kind: 'receipt', value: { op: 'history', messages } };
       },
-      markRead: (conversation, sequence) => void this.heard.push(`read ${conversation} ${sequence}`),
+      markRead: (conversation, sequence, { mayWait } = {}) =>
+        void this.heard.push(`read ${conversation} ${sequence}${mayWait ? ' may wait' : ''}`),
+      flush: () => void this.heard.push('flush'),
     };
     this.reader = new Reader({
       client,
@@ -99,6 +104,49 @@ t.test('reader: messages that the user reads on another device become read here,
   chat.reader.setAttention({ isVisible: true, isAtEnd: false });
   await settle();
   t.equal(chat.unread('d:1:2'), 0, 'the list is reloaded when the page becomes visible');
+});
+
+const notifyAll = { notify: 'all', favourite: false, section: '', hiddenAt: 0, unreadFrom: 0 } as const;
+
+for (const [what, listed, text, mark] of [
+  ['of a group may wait', team, 'hi', 'read g:1 4 may wait'],
+  ['with a mention is prompt', team, 'hi @ann', 'read g:1 4'],
+  ['that the user is notified of is prompt', { ...team, preferences: notifyAll }, 'hi', 'read g:1 4'],
+  [
+    'from a muted person is prompt',
+    entry({ preferences: { ...notifyAll, notify: 'none' } }),
+    'hi',
+    'read d:1:2 4',
+  ],
+] as const) {
+  t.test(`reader: the read mark of a visible message ${what}`, async (t) => {
+    const chat = new ChatSession();
+    chat.conversations = [{ ...listed, read: 3, unread: 0 }];
+    await chat.reader.list();
+    await chat.reader.open(listed.name);
+    chat.reader.setAttention({ isVisible: true, isAtEnd: true });
+    const to = listed.kind === 'group' ? listed.name : 'ann';
+    chat.deliver?.(message({ conversation: listed.conversation, to, sequence: 4, text }));
+    chat.reader.setAttention({ isVisible: false, isAtEnd: true });
+    t.same(chat.heard, [mark, 'flush'], 'and nothing waits in a hidden page');
+  });
+}
+
+t.test('reader: polls an open group only while a message of the user is unread by somebody', async (t) => {
+  const chat = new ChatSession();
+  const readByOthers = async (read: number) => {
+    chat.conversations = [{ ...team, read: 3, unread: 0, others: { delivered: 4, read } }];
+    chat.reader.refresh();
+    await settle();
+    return chat.store.state.conversations.get('g:1')?.others?.read;
+  };
+  await readByOthers(1);
+  await chat.reader.open('#team');
+  t.equal(await readByOthers(2), 1);
+  chat.deliver?.(message({ conversation: 'g:1', from: 'ann', to: '#team', sequence: 4 }));
+  t.equal(await readByOthers(3), 3);
+  t.equal(await readByOthers(4), 4);
+  t.equal(await readByOthers(5), 4);
 });
 
 t.test('reader: keeps an amendment that arrives before the history with its message', async (t) => {

@@ -25,7 +25,7 @@ export function JumpDialog({ text: first }: { readonly text: string }): JSX.Elem
   const conversations = useSelect((state) => state.conversations);
   const groups = useSelect((state) => state.groups);
   const me = useSelect((state) => state.me);
-  useEffect(() => void app.chat.groups.list(), []);
+  useEffect(() => void app.chat.groups.listAll(), []);
   useEffect(() => void app.chat.people.find(text), [text]);
   const byAddress = new Map([...conversations.values()].map((each) => [each.name, each]));
   const conversationAt = (address: string): Conversation =>
