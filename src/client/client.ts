@@ -30,7 +30,7 @@ import { ServerPool } from './server-pool.ts';
 import { encodeHello } from './session.ts';
 import { SessionKeeper } from './session-keeper.ts';
 import type { Status, StatusListener } from './status.ts';
-import { timings } from './timings.ts';
+import { timings, watchDelayMs } from './timings.ts';
 import type { ClientEvent, ClientOptions, EventListener, Outcome, RequestTrace, Session } from './types.ts';
 import { WakeTimer } from './wake-timer.ts';
 
@@ -95,6 +95,8 @@ export class Client extends ClientRequests {
       inbox: this.#inbox,
       acknowledger: this.#acknowledger,
       request: (request) => void this.request(request),
+      watchDelayMs: () => watchDelayMs(this.crowd, random),
+      wake: (atMs) => this.#wake(atMs),
       status: (status) => this.#statusListeners.emit(status),
       ended: () => this.#resolveCaughtUp(),
       reconnect: () => this.#connector.reconnect(),
@@ -126,6 +128,7 @@ export class Client extends ClientRequests {
         resolve({ kind: 'rejection', code: 'UNAVAILABLE', text: 'The client is closed.' });
         return;
       }
+      this.#keeper.requested(request);
       if (isLogin(request)) this.#inbox.deliveryBegins();
       // The node must learn the cursors before the session ends.
       if (request.op === 'logout' || request.op === 'delete') this.#acknowledger.flush();
@@ -331,6 +334,7 @@ export class Client extends ClientRequests {
     const now = this.#clock.monotonicMs();
     if ((this.#acknowledger.flushAtMs ?? Number.POSITIVE_INFINITY) <= now) this.#acknowledger.flush();
     this.#queue.expire(now);
+    this.#keeper.work(now);
     const next = this.#connector.work(lateMs > timings.lateMs);
     this.#sendQueued();
     if (next !== null) this.#wake(next);

@@ -17,6 +17,10 @@ export interface SessionHost {
   readonly inbox: Inbox;
   readonly acknowledger: Acknowledger;
   request(request: ClientRequest): void;
+  /** How long a new connection waits before it subscribes to presence. */
+  watchDelayMs(): number;
+  /** Call `work` at this time. */
+  wake(atMs: number): void;
   status(status: Status): void;
   /** The session has ended: none of its messages will follow. */
   ended(): void;
@@ -36,6 +40,7 @@ export class SessionKeeper {
   #logins = 0;
   /** Each new connection must subscribe to presence again. */
   #watch: ClientRequest | null = null;
+  #watchAtMs: number | null = null;
   #isReplacing = false;
 
   constructor(options: Pick<ClientOptions, 'secrets' | 'session' | 'token'>, host: SessionHost) {
@@ -57,6 +62,17 @@ export class SessionKeeper {
   /** Logins answered, over all sessions. */
   get logins(): number {
     return this.#logins;
+  }
+
+  /** Call it for each new request: a newer subscription replaces the one that waits. */
+  requested({ op }: ClientRequest): void {
+    if (op === 'watch') this.#watchAtMs = null;
+  }
+
+  work(nowMs: number): void {
+    if (this.#watchAtMs === null || this.#watch === null) return;
+    if (this.#watchAtMs <= nowMs) this.#host.request(this.#watch);
+    else this.#host.wake(this.#watchAtMs);
   }
 
   /** Call it before the program learns the outcome. */
@@ -93,7 +109,9 @@ export class SessionKeeper {
     if (welcome.user !== null) {
       this.#user = welcome.user;
       inbox.deliveryBegins();
-      if (this.#watch !== null) this.#host.request(this.#watch);
+      const nowMs = clock.monotonicMs();
+      this.#watchAtMs = this.#watch === null ? null : nowMs + this.#host.watchDelayMs();
+      this.work(nowMs);
       this.#host.status({ kind: 'resumed', node: welcome.node, user: welcome.user });
       acknowledger.resumed();
     } else if (this.#token !== null) {

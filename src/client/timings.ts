@@ -37,9 +37,10 @@ export const timings = {
   avoidMs: 1_000,
   /**
    * For each connection of a crowded node. Timeouts are longer by `slack`, since clients that give up a busy node add handshakes to its
-   * work. Standby connections open after `pause`, within `spread`. After the loss of the node, idle clients come back within `return`.
+   * work. Standby connections open after `pause`, within `spread`. After the loss of the node, idle clients come back within `return`,
+   * and subscribe to presence again after `watch`, within the same time again.
    */
-  perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25 },
+  perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25, watch: 1 },
   /** Share of `slack` for a client that waits for an answer. */
   busySlackShare: 0.1,
   /** Multiple of `slack` for `silentMs`, which counts from the ping: above 1, since an idle client waits that long for the pong. */
@@ -51,4 +52,9 @@ export const timings = {
 /** A crowd that arrives at once holds up the election and the heartbeats of the remaining nodes. */
 export function returnDelayMs(crowd: number, failures: number, random: Random): number {
   return crowd * Math.min(failures, 8) * timings.perConnectionMs.return * (0.1 + 0.9 * random.fraction());
+}
+
+/** While a crowd returns, its presence is only noise: everybody leaves and comes back. */
+export function watchDelayMs(crowd: number, random: Random): number {
+  return crowd === 0 ? 0 : crowd * timings.perConnectionMs.watch * (1 + random.fraction());
 }

@@ -570,6 +570,28 @@ t.test('client: a read mark that may wait does so in a crowd only, also through 
   t.same(await marksAfter(17_000), [6]);
 });
 
+for (const [what, connections, ends, early, late] of [
+  ['at once', 0, false, [true], []],
+  ['later in a crowd', 8_192, false, [], [true]],
+  ['not if the program ends that meanwhile', 8_192, true, [], [false]],
+] as const) {
+  t.test(`client: after a failover, watches presence again: ${what}`, async (t) => {
+    const { clock, cluster, client } = await loggedIn();
+    const watchesAfter = async (waitMs: number) => {
+      await clock.advance(waitMs);
+      return cluster.heard.splice(0).flatMap(({ request }) => (request.op === 'watch' ? [request.on] : []));
+    };
+    void client.ask({ op: 'watch', on: true });
+    cluster.tellUser('ann', { ev: 'load', connections });
+    t.same(await watchesAfter(100), [true]);
+    cluster.kill(1);
+    cluster.setLeader(cluster.connected('silent')[0] ?? 2);
+    t.same(await watchesAfter(5_000), early);
+    if (ends) void client.ask({ op: 'watch', on: false });
+    t.same(await watchesAfter(15_000), late);
+  });
+}
+
 t.test('client: a login that succeeds while the client moves to another node remains valid', async (t) => {
   const { clock, cluster, client, kinds } = world();
   cluster.accounts.set('ann', 'pw').set('bob', 'pw');

@@ -436,6 +436,7 @@ export class FakeCluster implements Dialer {
       const all = this.messages.filter((m) => m.conversation === conversation && m.sequence < before);
       return receipt({ op: 'history', messages: all.slice(-request.limit) });
     }
+    if (request.op === 'watch') return receipt({ op: 'watch', on: request.on ?? true });
     if (request.op !== 'users' && request.op !== 'search') return refusal('NOT_IMPLEMENTED');
     const names = [...this.accounts.keys()].sort();
     const wanted = request.op === 'users' ? names : names.filter((name) => name.startsWith(request.pattern));
