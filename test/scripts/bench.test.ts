@@ -2,12 +2,16 @@ import t from 'tap';
 import { comparisonTable, medianRows } from '../../scripts/support/bench/comparison.ts';
 import { comparisonPicture } from '../../scripts/support/bench/comparison-picture.ts';
 import { conclaveTarget } from '../../scripts/support/bench/conclave-target.ts';
+import { openClient, openPage } from '../../scripts/support/bench/crowd-members.ts';
 import { measureExport } from '../../scripts/support/bench/growth.ts';
 import { measurePauses } from '../../scripts/support/bench/pauses.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { type BenchRow, runBench } from '../../scripts/support/bench/run.ts';
 import { connect } from '../../src/client/index.ts';
+import { dialerFor } from '../../src/client/ws-dialer.ts';
+import { plainTrust } from '../../src/tls/trust.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
+import { until } from '../harness/until.ts';
 
 function system(name: string, rates: readonly number[], serverCpuSecondsPer10k: number | null) {
   const common = { inFlight: 64, p50Ms: 1, p99Ms: 2, largestMs: 3, loadCpuPercent: 4, serverCpuPercent: [] };
@@ -41,6 +45,32 @@ t.test('bench: a populated cluster has its people and messages, and takes more',
   t.match(await measureExport(cluster, 1), { exportLines: headAndEnd + accounts + groups + members + 5_001 });
   for (const person of people)
     t.match(await measurePauses(cluster, person), { pauseByListsMs: Number, pauseByExportStartMs: Number });
+});
+
+t.test('bench: a page and a client of a crowd get each message of their group once', async (t) => {
+  const cluster = await RealCluster.start({ label: 'crowd', nodes: 1 });
+  t.teardown(() => cluster.dispose());
+  const people = await populate(cluster, { accounts: 50, sessions: 2, messages: 0, messageBytes: 0 });
+  const node = { host: cluster.node(1).host, port: cluster.node(1).httpPort };
+  const members = await Promise.all(
+    people.map(async (person, at) => {
+      const got: string[] = [];
+      const open = at === 0 ? openPage : openClient;
+      const member = await open({
+        node,
+        dialer: dialerFor(plainTrust),
+        person,
+        onMessage: (text) => got.push(text),
+      });
+      t.teardown(() => member.close());
+      return { member, got };
+    }),
+  );
+  for (const [at, { member }] of members.entries()) member.send(`from ${at}`);
+  await until('both have both messages', 20_000, () =>
+    members.every(({ member, got }) => got.length >= 2 && member.unconfirmed() === 0),
+  );
+  for (const { got } of members) t.same(got.toSorted(), ['from 0', 'from 1']);
 });
 
 t.test('bench: the load generator measures a cluster, and its failure is reported', async (t) => {

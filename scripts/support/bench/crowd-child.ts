@@ -24,8 +24,7 @@ export interface CrowdReport {
   /** Clients by the number of their node; 0 for none. */
   readonly byNode: Readonly<Record<number, number>>;
   readonly sent: number;
-  /** Unanswered requests of the writers. */
-  readonly pending: number;
+  readonly unconfirmed: number;
   /** In both directions, without TLS and the headers of WebSocket. */
   readonly frames: number;
   readonly bytes: number;
@@ -57,8 +56,13 @@ process.on('message', async (order: CrowdOrder) => {
   if (order.kind === 'rest') clearInterval(writing);
   const byNode: Record<number, number> = {};
   for (const node of nodes) byNode[node] = (byNode[node] ?? 0) + 1;
-  const pending = [...writers.values()].reduce((sum, { client }) => sum + client.pending, 0);
-  process.send?.({ ...counts, byNode, pending, latenciesMs: latenciesMs.splice(0) } satisfies CrowdReport);
+  const unconfirmed = [...writers.values()].reduce((sum, writer) => sum + writer.unconfirmed(), 0);
+  process.send?.({
+    ...counts,
+    byNode,
+    unconfirmed,
+    latenciesMs: latenciesMs.splice(0),
+  } satisfies CrowdReport);
 });
 
 async function connectAll(order: CrowdOrder & { kind: 'connect' }): Promise<void> {

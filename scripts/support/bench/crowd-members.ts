@@ -12,8 +12,11 @@ import type { Person } from './population.ts';
 
 export interface Member {
   readonly client: Client;
+  close(): void;
   /** To the person's group. */
   send(text: string): void;
+  /** Messages without a receipt. */
+  unconfirmed(): number;
 }
 
 export interface MemberOptions {
@@ -28,7 +31,18 @@ export async function openClient({ node, dialer, person, onMessage }: MemberOpti
   const client = connect({ nodes: [node], dialer, session: person.session });
   client.onMessage(({ text }) => onMessage(text));
   await new Promise((resolve) => client.onStatus(({ kind }) => kind === 'resumed' && resolve(null)));
-  return { client, send: (text) => void client.send(`#${person.group}`, text) };
+  let unconfirmed = 0;
+  return {
+    client,
+    close: () => void client.close(),
+    send(text) {
+      unconfirmed++;
+      void client.send(`#${person.group}`, text).then(({ kind }) => {
+        if (kind === 'receipt') unconfirmed--;
+      });
+    },
+    unconfirmed: () => unconfirmed,
+  };
 }
 
 /** The pages of a process start with the same directory: 10,000 copies of it would not fit in memory. */
@@ -53,10 +67,12 @@ export async function openPage(options: MemberOptions): Promise<Member> {
   });
   return {
     client: app.client,
+    close: () => app.chat.close(),
     send(text) {
       app.chat.people.sendTyping(address);
       app.sendText({ to: address }, text);
     },
+    unconfirmed: () => store.state.outbox.length,
   };
 }
 

@@ -109,7 +109,7 @@ async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, t
   const back = await crowd.ask({ kind: 'rest' });
   await crowd.until(
     'every message has reached its group',
-    ({ sent, pending, deliveries }) => pending === 0 && deliveries === sent * groupMembers,
+    ({ sent, unconfirmed, deliveries }) => unconfirmed === 0 && deliveries === sent * groupMembers,
   );
   const allDeliveredMs = Math.round(performance.now() - killedMs);
   const bytes = sumOf(await crowd.ask({ kind: 'report' }), 'bytes') - sumOf(before, 'bytes');
