@@ -38,7 +38,8 @@ export class Acknowledger {
   }
 
   markRead(conversation: string, sequence: number, mayWait: boolean): void {
-    this.#readMarks.set(conversation, Math.max(sequence, this.#readMarks.get(conversation) ?? 0));
+    if (sequence < (this.#readMarks.get(conversation) ?? 1)) return;
+    this.#readMarks.set(conversation, sequence);
     this.#hasPromptMark ||= !mayWait;
     if (this.#readMarks.size >= maxReadMarks) this.flush();
     if (this.#readMarks.size >= maxReadMarks) this.#readMarks.clear();

@@ -180,7 +180,10 @@ export class Client extends ClientRequests {
     return this.#eventListeners.add(listener);
   }
 
-  /** Marks the conversation as read up to this sequence. Sent with a short delay, batched. `mayWait`: for seconds, on a crowded node. */
+  /**
+   * Marks the conversation as read up to this sequence. Sent with a short delay, batched. With `mayWait`, the delay can be many seconds on a
+   * crowded node.
+   */
   markRead(conversation: string, sequence: number, { mayWait = false } = {}): void {
     if (!this.#isClosed) this.#acknowledger.markRead(conversation, sequence, mayWait);
   }
@@ -213,7 +216,10 @@ export class Client extends ClientRequests {
     return this.#connector.node;
   }
 
-  /** About how many connections a crowded node has, else 0. Up to the status `resumed` on another node, those of the previous one. */
+  /**
+   * About how many connections the node has if it is crowded, else 0. During a failover, including the status `resumed`, it is still the
+   * number of the previous node.
+   */
   get crowd(): number {
     return this.#connector.crowd;
   }

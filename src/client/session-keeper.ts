@@ -64,7 +64,7 @@ export class SessionKeeper {
     return this.#logins;
   }
 
-  /** Call it for each new request: a newer subscription replaces the one that waits. */
+  /** Call it for every request, also those of this class: any `watch` cancels the postponed one. */
   requested({ op }: ClientRequest): void {
     if (op === 'watch') this.#watchAtMs = null;
   }

@@ -38,7 +38,7 @@ export const timings = {
   /**
    * For each connection of a crowded node. Timeouts are longer by `slack`, since clients that give up a busy node add handshakes to its
    * work. Standby connections open after `pause`, within `spread`. After the loss of the node, idle clients come back within `return`,
-   * and subscribe to presence again after `watch`, within the same time again.
+   * and subscribe to presence again after one to two times `watch`.
    */
   perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25, watch: 1 },
   /** Share of `slack` for a client that waits for an answer. */
@@ -54,7 +54,7 @@ export function returnDelayMs(crowd: number, failures: number, random: Random): 
   return crowd * Math.min(failures, 8) * timings.perConnectionMs.return * (0.1 + 0.9 * random.fraction());
 }
 
-/** While a crowd returns, its presence is only noise: everybody leaves and comes back. */
+/** While a crowd returns, presence events would add load and only report that everybody leaves and comes back. */
 export function watchDelayMs(crowd: number, random: Random): number {
   return crowd === 0 ? 0 : crowd * timings.perConnectionMs.watch * (1 + random.fraction());
 }

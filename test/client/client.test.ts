@@ -548,8 +548,9 @@ t.test('client: a read mark that may wait does so in a crowd only, also through 
       .splice(0)
       .flatMap(({ request }) => (request.op === 'read' ? [request.sequence] : []));
   };
+  client.markRead('g:2', 0);
   client.markRead('g:1', 1, { mayWait: true });
-  t.same(await marksAfter(150), [1]);
+  t.same(await marksAfter(150), [1], 'an empty conversation needs no mark');
   cluster.tellUser('ann', { ev: 'load', connections: 8_192 });
   await clock.advance(10);
   for (const sequence of [3, 2]) client.markRead('g:1', sequence, { mayWait: true });

@@ -6,8 +6,9 @@ import { type Client, connect, type Dialer, type ServerAddress } from '../../../
 import { systemSecrets } from '../../../src/client/ws-dialer.ts';
 import { selectOpen } from '../../../src/web/model/app-state.ts';
 import type { Directory } from '../../../src/web/model/directory.ts';
+import { openKeyValueStore } from '../../../src/web/platform/storage.ts';
 import { App } from '../../../src/web/session/app.ts';
-import type { KeyValueStore, SessionPorts } from '../../../src/web/session/ports.ts';
+import type { SessionPorts } from '../../../src/web/session/ports.ts';
 import type { Person } from './population.ts';
 
 export interface Member {
@@ -102,19 +103,10 @@ function portsOf({ node, dialer, person: { name, session } }: MemberOptions): Se
       logOut: async () => 'ended',
       providers: async () => [],
     },
-    tab: memoryStore(),
-    browser: memoryStore(),
+    tab: openKeyValueStore(() => null),
+    browser: openKeyValueStore(() => null),
     claim: async () => true,
     notify: () => undefined,
     push: { subscribe: async () => null, unsubscribe: async () => null },
-  };
-}
-
-function memoryStore(): KeyValueStore {
-  const all = new Map<string, string>();
-  return {
-    get: (name) => all.get(name) ?? null,
-    set: (name, value) => void (value === null ? all.delete(name) : all.set(name, value)),
-    names: (prefix) => [...all.keys()].filter((name) => name.startsWith(prefix)),
   };
 }

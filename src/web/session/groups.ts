@@ -32,7 +32,7 @@ export class Groups {
   readonly #list = new Reloader(() => this.#load());
   /** Names of the groups that the next load is for; null: all of the user's. */
   #outdated: Set<string> | null = new Set();
-  /** Requests for all visible groups, and how many of them a load has met. */
+  /** Number of calls of `listAll`, and how many of them have got their list. */
   #askedAll = 0;
   #loadedAll = 0;
 
@@ -81,7 +81,7 @@ export class Groups {
       return;
     }
     this.#loadedAll = asked;
-    // An open dialog may show them.
+    // Keep the groups that the user is not in: an open dialog may show them.
     const others = wantsAll ? [] : [...store.state.groups.values()].filter(({ joined }) => !joined);
     const groups = [...others, ...outcome.value.groups];
     store.set({ groups: new Map(groups.map((group) => [group.conversation, group])) });

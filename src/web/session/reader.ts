@@ -252,7 +252,7 @@ export class Reader {
     }));
     if (!isOpen) this.#updateWindow(message.conversation, (window) => trimWindow(window, maxClosedMessages));
     if (isSeen && !isOwn) {
-      // Web Push waits only briefly for the mark, and the sender of a direct message sees it.
+      // A late mark would cause a needless Web Push, or delay the read receipt of a direct message.
       const mayWait =
         open?.kind !== 'direct' && open !== null && !deservesNotification(open, { isMentioned });
       this.#options.client.markRead(message.conversation, message.sequence, { mayWait });
