@@ -1,9 +1,9 @@
-/** Sends read marks and the acknowledgement of delivered messages, batched. A new connection repeats the acknowledgement. */
+/** Sends read marks and the acknowledgement of delivered messages, batched. A new connection repeats what its node may have lost. */
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/prng.ts';
 
 const batchMs = 100;
-/** Above this, unsent read marks are dropped; the next mark of a conversation covers the earlier ones. */
+/** Conversations with an unsent read mark, and with an unconfirmed one. */
 const maxReadMarks = 1_024;
 
 export interface AcknowledgerOptions {
@@ -22,7 +22,9 @@ export interface AcknowledgerOptions {
 export class Acknowledger {
   readonly #options: AcknowledgerOptions;
   /** Unsent read marks: conversation → sequence. */
-  #readMarks = new Map<string, number>();
+  readonly #readMarks = new Map<string, number>();
+  /** Sent read marks. A node gathers marks before it replicates them, and does not confirm those that move nothing. */
+  readonly #unconfirmed = new Map<string, number>();
   #hasPromptMark = false;
   #sentIndex = 0;
   #promptIndex = 0;
@@ -39,11 +41,15 @@ export class Acknowledger {
 
   markRead(conversation: string, sequence: number, mayWait: boolean): void {
     if (sequence < (this.#readMarks.get(conversation) ?? 1)) return;
-    this.#readMarks.set(conversation, sequence);
+    addMark(this.#readMarks, conversation, sequence);
     this.#hasPromptMark ||= !mayWait;
     if (this.#readMarks.size >= maxReadMarks) this.flush();
-    if (this.#readMarks.size >= maxReadMarks) this.#readMarks.clear();
     this.#schedule(mayWait);
+  }
+
+  /** The cluster has stored the user's read mark. */
+  confirmed(conversation: string, sequence: number): void {
+    if (sequence >= (this.#unconfirmed.get(conversation) ?? 0)) this.#unconfirmed.delete(conversation);
   }
 
   /** The sender of the message at this log index sees when it is delivered. */
@@ -55,15 +61,19 @@ export class Acknowledger {
     if (this.#options.handledIndex() > this.#sentIndex) this.#schedule(this.#promptIndex <= this.#sentIndex);
   }
 
-  /** The session continues on a new connection: the last acknowledgement may not have arrived. */
+  /** The session continues on a new connection: the last acknowledgement and read marks may not have arrived. */
   resumed(): void {
     this.#sentIndex = 0;
+    for (const [conversation, sequence] of this.#unconfirmed)
+      addMark(this.#readMarks, conversation, sequence);
+    this.#unconfirmed.clear();
     if (this.#options.handledIndex() > 0 || this.#readMarks.size > 0) this.#schedule(!this.#hasPromptMark);
   }
 
   /** Another session begins. */
   reset(): void {
     this.#readMarks.clear();
+    this.#unconfirmed.clear();
     this.#hasPromptMark = false;
     this.#promptIndex = 0;
     this.#sentIndex = 0;
@@ -76,6 +86,8 @@ export class Acknowledger {
     const parts = Array.from(this.#readMarks, ([conversation, sequence]) =>
       JSON.stringify({ op: 'read', conversation, sequence }),
     );
+    for (const [conversation, sequence] of this.#readMarks)
+      addMark(this.#unconfirmed, conversation, sequence);
     this.#readMarks.clear();
     this.#hasPromptMark = false;
     const index = this.#options.handledIndex();
@@ -95,4 +107,14 @@ export class Acknowledger {
     this.#flushAtMs = clock.monotonicMs() + batchMs + extraMs;
     wake(this.#flushAtMs);
   }
+}
+
+/** Keeps the higher sequence, and drops the oldest mark above the limit. */
+function addMark(marks: Map<string, number>, conversation: string, sequence: number): void {
+  const highest = Math.max(sequence, marks.get(conversation) ?? 0);
+  marks.delete(conversation);
+  marks.set(conversation, highest);
+  if (marks.size <= maxReadMarks) return;
+  const [oldest = ''] = marks.keys();
+  marks.delete(oldest);
 }

@@ -297,6 +297,8 @@ export class Client extends ClientRequests {
     const departs = event.ev === 'group' && (event.kind === 'left' || event.kind === 'removed');
     // After rejoining, the sequence continues behind the messages that were missed.
     if (departs && event.user === this.#keeper.user) this.#inbox.forget(event.conversation);
+    if (event.ev === 'changed' && event.what === 'read')
+      this.#acknowledger.confirmed(event.conversation, event.sequence);
     this.#eventListeners.emit(event);
   }
 

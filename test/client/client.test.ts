@@ -571,6 +571,37 @@ t.test('client: a read mark that may wait does so in a crowd only, also through 
   t.same(await marksAfter(17_000), [6]);
 });
 
+t.test(
+  'client: repeats the read marks that its failed node had not confirmed, the newest 1,024',
+  async (t) => {
+    const { clock, cluster, client } = await loggedIn();
+    const marksAfterKill = async (node: number) => {
+      await clock.advance(150);
+      cluster.heard.splice(0);
+      cluster.kill(node);
+      cluster.setLeader(node + 1);
+      await clock.advance(2_000);
+      return cluster.heard.flatMap(({ request }) =>
+        request.op === 'read' ? [`${request.conversation} ${request.sequence}`] : [],
+      );
+    };
+    const confirm = (conversation: string, sequence: number) =>
+      cluster.tellUser('ann', { ev: 'changed', what: 'read', conversation, sequence });
+    for (const conversation of ['g:1', 'g:2', 'g:3']) client.markRead(conversation, 5);
+    await clock.advance(150);
+    client.markRead('g:3', 2);
+    confirm('g:1', 5);
+    confirm('g:2', 4);
+    t.same(await marksAfterKill(1), ['g:2 5', 'g:3 5']);
+    const many = Array.from({ length: 3_000 }, (_, at) => `d:1:${at}`);
+    for (const conversation of many) client.markRead(conversation, 1);
+    t.same(
+      await marksAfterKill(2),
+      many.slice(-1_024).map((conversation) => `${conversation} 1`),
+    );
+  },
+);
+
 for (const [what, connections, ends, early, late] of [
   ['at once', 0, false, [true], []],
   ['later in a crowd', 8_192, false, [], [true]],

@@ -29,6 +29,7 @@ export interface ActorOptions {
   readonly keepsOutbox: boolean;
   /** Handles some messages slowly, so that a crash can interrupt it. */
   readonly isSlow: boolean;
+  readonly marksRead: boolean;
 }
 
 /** A sent message whose outcome is unknown to the client. */
@@ -48,6 +49,8 @@ export const GROUP = `#${GROUP_NAME}`;
 
 export class Actor {
   readonly name: string;
+  /** Conversation → last read mark of the current client and session. */
+  readonly readMarks = new Map<string, number>();
   readonly #options: ActorOptions;
   #host: Host;
   #client: Client;
@@ -113,7 +116,11 @@ export class Actor {
   /** A message counts as read only when its handler ends: after a crash in the meantime it is delivered again. */
   #handleMessage(message: MessageEntry): void | Promise<void> {
     const { reader } = this;
-    const { records, isSlow } = this.#options;
+    const { records, isSlow, marksRead } = this.#options;
+    if (marksRead) {
+      this.#client.markRead(message.conversation, message.sequence);
+      this.readMarks.set(message.conversation, message.sequence);
+    }
     const record = (): void => {
       records.read(reader, message);
       records.followers.message(reader, message);
@@ -186,6 +193,7 @@ export class Actor {
   #sessionLost(client: Client): void {
     if (client !== this.#client) return;
     this.#heldName = null;
+    this.readMarks.clear();
     this.#generation++;
     this.#options.records.answers.recordLostSession(this.name, this.#openDeletions > 0);
     if (this.#shouldLogIn) void this.join();
@@ -345,6 +353,7 @@ export class Actor {
     this.#isClaiming = false;
     this.#heldName = null;
     this.#uploads = 0;
+    this.readMarks.clear();
     if (anew) {
       this.#generation++;
       this.#hasJoined = false;

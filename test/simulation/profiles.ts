@@ -30,6 +30,8 @@ export interface Profile {
   readonly amends?: true;
   /** Clients also send files. */
   readonly sendsFiles?: true;
+  /** Clients mark every message as read. */
+  readonly marksRead?: true;
   /** Half of the actions are those of contenders, who log in all the time. */
   readonly areContendersBusy?: true;
   /** Runs `MajorityWatch`. */
@@ -125,7 +127,7 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
     pick: 1,
     everyMs: 1_500,
   },
-  amendments: { faults: all, pick: 0.5, everyMs: 3_500, amends: true },
+  amendments: { faults: all, pick: 0.5, everyMs: 3_500, amends: true, marksRead: true },
   files: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true },
   everything: { faults: all, pick: 0.5, everyMs: 3_500 },
 };

@@ -12,6 +12,7 @@ import { PeerNetwork } from './network.ts';
 import { Operator } from './operator.ts';
 import type { ClientAction, Plan } from './plan.ts';
 import { profiles } from './profiles.ts';
+import { checkReadMarks } from './read-marks.ts';
 import { Records } from './records.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 import type { NodeEnvironment } from './simulated-node.ts';
@@ -100,6 +101,7 @@ export class Run {
         giveUpMs,
         keepsOutbox: keepsOutbox && i % 2 === 0,
         isSlow: slowUsers,
+        marksRead: profiles[plan.profile].marksRead === true,
       });
     });
     this.#lineUser = new LineUser('gus', world, this.records);
@@ -226,6 +228,7 @@ export class Run {
     this.injector.heal();
     await this.#waitUntilQuiet();
     if (watch.findings.length > 0) return;
+    for (const violation of await checkReadMarks(this)) watch.report(violation);
     // Sessions may have expired during a long outage, which only the next entry reveals.
     for (const user of users) user.send(GROUP);
     await this.#waitUntilQuiet();

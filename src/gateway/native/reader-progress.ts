@@ -39,10 +39,11 @@ export class ReaderProgress {
     }
   }
 
-  /** Does not check the sequence: this node may lag behind, and `apply` ignores what does not exist. */
-  read(account: AccountId, conversation: ConversationId, sequence: number): void {
-    if (this.#view.conversation(conversation)?.includes(account) !== true) return;
-    this.#cursors.markRead(account, conversation, sequence);
+  /** Accepts a sequence above the last one: this node may lag behind, and `apply` ignores what does not exist. */
+  read(account: AccountId, id: ConversationId, sequence: number): void {
+    const conversation = this.#view.conversation(id);
+    if (conversation?.includes(account) !== true || sequence <= conversation.read(account)) return;
+    this.#cursors.markRead(account, id, sequence);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Mutants of the client library. */
+import { Acknowledger } from '../../../src/client/acknowledger.ts';
 import { Inbox } from '../../../src/client/inbox.ts';
 import { Link } from '../../../src/client/link.ts';
 import { RequestQueue } from '../../../src/client/request-queue.ts';
@@ -41,4 +42,27 @@ const welcomeBeforeLogin: Mutant = {
   patch: () => replaceMethod(Link.prototype, 'isBehind', () => () => false),
 };
 
-export const clientMutants: readonly Mutant[] = [reusedRequestNumbers, cursorAhead, welcomeBeforeLogin];
+const readMarksForgotten: Mutant = {
+  name: 'read-marks-forgotten',
+  description: 'a client takes the read marks that it has sent for stored',
+  profile: 'amendments',
+  wiring: unchangedWiring,
+  patch: () =>
+    replaceMethod(
+      Acknowledger.prototype,
+      'markRead',
+      (markRead) =>
+        function (this: Acknowledger, conversation, sequence, mayWait) {
+          markRead.call(this, conversation, sequence, mayWait);
+          this.flush();
+          this.confirmed(conversation, sequence);
+        },
+    ),
+};
+
+export const clientMutants: readonly Mutant[] = [
+  reusedRequestNumbers,
+  cursorAhead,
+  welcomeBeforeLogin,
+  readMarksForgotten,
+];

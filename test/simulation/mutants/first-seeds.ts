@@ -30,6 +30,7 @@ export const firstSeeds: Readonly<Record<string, number>> = {
   'reused-request-numbers': 1,
   'cursor-ahead': 35,
   'welcome-before-login': 6,
+  'read-marks-forgotten': 41,
   'wall-clock-elections': 1,
   'cluster-time-by-wall-clock': 1,
 };
