@@ -3,6 +3,7 @@
  * on the number of connections. Large groups are served in slices, between which the node does other work.
  */
 import { assert, unreachable } from '../base/assert.ts';
+import type { Clock } from '../base/clock.ts';
 import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
@@ -15,6 +16,8 @@ import type {
   SessionId,
 } from '../chat/vocabulary/types.ts';
 import { Audience } from './audience.ts';
+import { DeferredEvents } from './deferred-events.ts';
+import { addTo, type Lists, register, removeFrom } from './listener-lists.ts';
 import { MemberSelection } from './member-selection.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
 import { livePushOf, threadStateOf } from './present-form.ts';
@@ -47,8 +50,6 @@ export const waitingEvents = 10_000;
 
 type MessageEvent = Extract<ChatEvent, { kind: 'message' }>;
 type Action = (subscriber: Subscriber) => void;
-/** A list is replaced, never changed, so its members may leave while it is iterated. Most have one member. */
-type Lists<Key, Value> = Map<Key, readonly Value[]>;
 
 export class Hub {
   readonly #view: DeliveryView;
@@ -59,6 +60,7 @@ export class Hub {
   readonly #byToken: Lists<TokenId, () => void> = new Map();
   readonly #byCredential: Lists<AccountId, CredentialWatch> = new Map();
   readonly #audience: Audience<Subscriber>;
+  readonly #deferred: DeferredEvents;
   #index: number;
   /** Events that wait behind the one that is delivered in slices, in log order. */
   #waiting: ChatEvent[] = [];
@@ -66,11 +68,12 @@ export class Hub {
   #overflows = 0;
 
   /** `index`: entries up to it count as delivered. `turn` runs the action once, after other pending work. */
-  constructor(view: DeliveryView, index: number, turn: (action: () => void) => void) {
+  constructor(view: DeliveryView, index: number, turn: (action: () => void) => void, clock: Clock) {
     this.#view = view;
     this.#index = index;
     this.#turn = turn;
     this.#audience = new Audience(view, new MemberSelection(this.#byAccount));
+    this.#deferred = new DeferredEvents(view, clock);
   }
 
   /** Number of events that wait behind a large one. */
@@ -98,9 +101,11 @@ export class Hub {
 
   subscribe(subscriber: Subscriber): () => void {
     this.#subscribers.add(subscriber);
+    this.#deferred.subscribe(subscriber);
     addTo(this.#byAccount, subscriber.account, subscriber);
     return () => {
       this.#subscribers.delete(subscriber);
+      this.#deferred.unsubscribe(subscriber);
       removeFrom(this.#byAccount, subscriber.account, subscriber);
     };
   }
@@ -130,9 +135,22 @@ export class Hub {
       if (event.kind === 'session-ended') this.#endSession(event.session);
       else if (event.kind === 'token-ended') this.#endToken(event.token);
       else if (event.kind === 'credential-changed') this.#endOlder(event.account);
-      else if (this.#slicing || this.#isLarge(event)) this.#queue(event);
+      else if (this.#slicing) this.#queue(event);
+      else if (this.#defer(event)) continue;
+      else if (this.#isLarge(event)) this.#queue(event);
       else this.#deliver(event);
     }
+  }
+
+  stop(): void {
+    this.#deferred.stop();
+  }
+
+  /** False if the event must not wait. Those who caused it get it at once. */
+  #defer(event: ChatEvent): boolean {
+    const by = this.#deferred.defer(event);
+    if (by !== null) this.#notifyAccount(by, (own) => this.#deferred.deliverTo(own));
+    return by !== null;
   }
 
   /** A snapshot replaced the state: every subscriber reads from the store, from its own position. */
@@ -213,7 +231,11 @@ export class Hub {
 
   #deliverMessage(event: MessageEvent): void {
     const { message } = event;
-    const deliver = deliverTo(pushOf(this.#view, event));
+    const push = pushOf(this.#view, event);
+    const deliver: Action = (reader) => {
+      this.#deferred.deliverTo(reader);
+      reader.message(push);
+    };
     if (message.to === null) {
       for (const reader of this.#audience.readersOf(message)) deliver(reader);
       return;
@@ -229,7 +251,10 @@ export class Hub {
   ): void {
     const push = livePushOf(this.#view, event);
     if (push === null) return;
-    deliverAll(this.#audience.membersOf(event.amendment.conversation), (reader) => reader.amended(push));
+    deliverAll(this.#audience.membersOf(event.amendment.conversation), (reader) => {
+      this.#deferred.deliverTo(reader);
+      reader.amended(push);
+    });
   }
 
   #isLarge(event: ChatEvent): boolean {
@@ -284,6 +309,10 @@ export class Hub {
     while (!this.#slicing) {
       const event = this.#waiting[sentCount];
       if (event === undefined) break;
+      if (this.#defer(event)) {
+        sentCount += 1;
+        continue;
+      }
       const run = this.#isLarge(event) ? this.#runFrom(sentCount) : [];
       sentCount += Math.max(1, run.length);
       if (run.length > 0) this.#deliverRun(run);
@@ -316,6 +345,7 @@ export class Hub {
     if (first === undefined || last === undefined) return;
     const conversation = this.#view.conversation(first.message.conversation);
     const deliver: Action = (reader) => {
+      this.#deferred.deliverTo(reader);
       const behind = conversation?.joinedBehind(reader.account) ?? 0;
       for (const push of run) if (push.message.sequence > behind) reader.message(push);
     };
@@ -345,26 +375,4 @@ interface CredentialWatch {
 
 function pushOf(view: DeliveryView, { message, fromName, toName }: MessageEvent): Push {
   return { kind: 'message', message, fromName, toName, state: threadStateOf(view, message), forms: {} };
-}
-
-function deliverTo(push: Push): Action {
-  return (subscriber) => subscriber.message(push);
-}
-
-/** Returns the function that removes the value. */
-function register<Key, Value>(lists: Lists<Key, Value>, key: Key, value: Value): () => void {
-  addTo(lists, key, value);
-  return () => removeFrom(lists, key, value);
-}
-
-function addTo<Key, Value>(lists: Lists<Key, Value>, key: Key, value: Value): void {
-  lists.set(key, lists.get(key)?.concat([value]) ?? [value]);
-}
-
-function removeFrom<Key, Value>(lists: Lists<Key, Value>, key: Key, value: Value): void {
-  const list = lists.get(key) ?? [];
-  const at = list.indexOf(value);
-  if (at < 0) return;
-  if (list.length === 1) lists.delete(key);
-  else lists.set(key, list.toSpliced(at, 1));
 }

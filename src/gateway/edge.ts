@@ -92,7 +92,7 @@ export class Edge {
     const acknowledger = new Acknowledger(clock, (acknowledgement) =>
       this.#proposeOwn({ kind: 'acknowledge', ...acknowledgement }),
     );
-    const hub = new Hub(view, engine.status().appliedIndex, options.turn);
+    const hub = new Hub(view, engine.status().appliedIndex, options.turn, clock);
     const presence = new Presence(clock, random, bus);
     const watchers = new Watchers({ clock, presence, view });
     this.delivery = {
@@ -189,6 +189,7 @@ export class Edge {
     this.delivery.cursors.stop();
     this.delivery.acknowledger.stop();
     this.#retention.stop();
+    this.delivery.hub.stop();
     this.delivery.watchers.stop();
     this.delivery.presence.stop();
   }

@@ -6,9 +6,10 @@ import type { ChatEvent, Message } from '../../src/chat/vocabulary/types.ts';
 import { Hub, type Subscriber, sliceReaders, waitingEvents } from '../../src/delivery/hub.ts';
 import { textOf, textTo } from '../chat/support/world.ts';
 import { FakeCluster } from '../harness/fake-engine.ts';
+import { VirtualClock } from '../harness/virtual-clock.ts';
 
 function hub(): Hub {
-  return new Hub(new FakeCluster().node(1).machine, 0, (action) => setImmediate(action));
+  return new Hub(new FakeCluster().node(1).machine, 0, (action) => setImmediate(action), new VirtualClock());
 }
 
 function subscriber(account: number, heard: string[]): Subscriber {
@@ -120,7 +121,7 @@ function crowd(readers: number) {
   }
   for (let account = 1; account <= readers; account++) apply(account, join);
   const turns: (() => void)[] = [];
-  const hub = new Hub(engine.machine, index, (action) => turns.push(action));
+  const hub = new Hub(engine.machine, index, (action) => turns.push(action), new VirtualClock());
   const heard: string[][] = [];
   for (let account = 1; account <= readers; account++) {
     const lines: string[] = [];

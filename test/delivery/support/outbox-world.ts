@@ -4,6 +4,7 @@ import { limits } from '../../../src/base/limits.ts';
 import { encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
 import type { ChatEvent } from '../../../src/chat/vocabulary/types.ts';
+import { crowdReaders } from '../../../src/delivery/deferred-events.ts';
 import { Hub, sliceReaders } from '../../../src/delivery/hub.ts';
 import { Outbox } from '../../../src/delivery/outbox.ts';
 import type { Push, Sink } from '../../../src/delivery/ports.ts';
@@ -35,14 +36,20 @@ export class World {
   readonly #unpublished: AppliedEvents<ChatEvent>[] = [];
   readonly accounts: readonly number[];
 
-  /** With `crowd`, the group has so many subscribers that the hub serves them in slices, 1 ms apart. */
+  /** With `crowd`, the group is so large that the hub serves it in slices, 1 ms apart, and defers its reactions. */
   constructor(options: { readonly crowd?: boolean } = {}) {
     this.engine = this.cluster.node(1);
     this.engine.isHeld = true;
-    for (const name of names) this.append(null, { kind: 'register', name, passwordHash: 'x' });
+    const absent = Array.from(
+      { length: options.crowd === true ? crowdReaders : 0 },
+      (_, at) => `absent${at}`,
+    );
+    const all = [...names, ...absent];
+    for (const name of all) this.append(null, { kind: 'register', name, passwordHash: 'x' });
     this.engine.applyAll();
-    this.accounts = names.map((name) => this.engine.machine.accountByName(name)?.id ?? 0);
-    for (const account of this.accounts) {
+    const members = all.map((name) => this.engine.machine.accountByName(name)?.id ?? 0);
+    this.accounts = members.slice(0, names.length);
+    for (const account of members) {
       this.append(account, {
         kind: 'join-group',
         name: 'team',
@@ -52,7 +59,12 @@ export class World {
       });
     }
     this.engine.applyAll();
-    this.hub = new Hub(this.engine.machine, this.engine.index, (action) => this.clock.after(1, action));
+    this.hub = new Hub(
+      this.engine.machine,
+      this.engine.index,
+      (action) => this.clock.after(1, action),
+      this.clock,
+    );
     if (options.crowd === true) this.#subscribeCrowd();
     this.engine.onApplied((applied) => this.#unpublished.push(applied));
     this.engine.onReset((index) => {
