@@ -1,7 +1,8 @@
 /** A process with many clients. Answers each order of `crowd.ts` with a report. */
 import '../../../src/cli/program/require-node.ts';
 import tls from 'node:tls';
-import type { Dialer, ServerAddress } from '../../../src/client/index.ts';
+import { assert } from '../../../src/base/assert.ts';
+import type { Client, Dialer, Outcome, ServerAddress } from '../../../src/client/index.ts';
 import { dialerFor } from '../../../src/client/ws-dialer.ts';
 import { trustKeys } from '../../../src/tls/trust.ts';
 import { type Member, openClient, openPage } from './crowd-members.ts';
@@ -17,6 +18,16 @@ export type CrowdOrder =
     }
   /** One member of each group sends a message a second, until `rest`. They begin within `rampMs`. */
   | { readonly kind: 'write'; readonly bytes: number; readonly rampMs: number }
+  /** Sends a message to the lobby. */
+  | { readonly kind: 'announce' }
+  /** Within `spanMs`, so many people change their status, and so many react to the announcement. Everybody is told. */
+  | {
+      readonly kind: 'notices';
+      readonly statuses: number;
+      readonly reactions: number;
+      readonly spanMs: number;
+    }
+  | { readonly kind: 'collect-garbage' }
   | { readonly kind: 'rest' }
   | { readonly kind: 'report' };
 
@@ -29,6 +40,8 @@ export interface CrowdReport {
   readonly frames: number;
   readonly bytes: number;
   readonly deliveries: number;
+  /** Statuses and reactions that the clients know of. */
+  readonly notices: number;
   /** Attempts to connect, other than for a standby connection. */
   readonly dials: number;
   /** Since the last report: from `send` to the handler of each reader. */
@@ -38,21 +51,27 @@ export interface CrowdReport {
 /** Clients that connect at the same time. */
 const waveClients = 25;
 const writeMs = 1_000;
+const announcementText = 'To everybody';
 
 // The clients stand in for browsers, whose choice of key exchange does not depend on the machine's OpenSSL configuration.
 tls.DEFAULT_ECDH_CURVE = 'X25519';
 
 /** The node of each client, or 0. Asking all clients for each report would take CPU time from their return. */
 const nodes: number[] = [];
+const clients: Client[] = [];
 const writers = new Map<string, Member>();
-const counts = { sent: 0, deliveries: 0, dials: 0, frames: 0, bytes: 0 };
+const counts = { sent: 0, deliveries: 0, notices: 0, dials: 0, frames: 0, bytes: 0 };
 const latenciesMs: number[] = [];
+let announcement: Outcome<'send'> | undefined;
 let writing: NodeJS.Timeout | undefined;
 
 process.on('disconnect', () => process.exit(0));
 process.on('message', async (order: CrowdOrder) => {
   if (order.kind === 'connect') await connectAll(order);
   if (order.kind === 'write') write(order.bytes, order.rampMs);
+  if (order.kind === 'announce') announcement = await clients[0]?.send('#lobby', announcementText);
+  if (order.kind === 'notices') causeNotices(order);
+  if (order.kind === 'collect-garbage') globalThis.gc?.();
   if (order.kind === 'rest') clearInterval(writing);
   const byNode: Record<number, number> = {};
   for (const node of nodes) byNode[node] = (byNode[node] ?? 0) + 1;
@@ -70,6 +89,7 @@ async function connectAll(order: CrowdOrder & { kind: 'connect' }): Promise<void
   const dialer = counting(dialerFor(trustKeys(publicKey)));
   const open = browsers ? openPage : openClient;
   const onMessage = (text: string): void => {
+    if (text === announcementText) return;
     counts.deliveries++;
     latenciesMs.push(Math.round(performance.now() - Number.parseFloat(text)));
   };
@@ -82,10 +102,34 @@ async function connectAll(order: CrowdOrder & { kind: 'connect' }): Promise<void
         if (kind === 'connecting') counts.dials++;
         nodes[at] = client.node ?? 0;
       });
+      countNotices(client);
+      clients.push(client);
       writers.set(person.group, member);
     });
     await Promise.all(wave);
   }
+}
+
+function countNotices(client: Client): void {
+  let known = 0;
+  client.onEvent((event) => {
+    if ('person' in event) counts.notices++;
+    if (!('reactions' in event)) return;
+    const reactions = event.reactions[0]?.users.length ?? 0;
+    counts.notices += reactions - known;
+    known = reactions;
+  });
+}
+
+function causeNotices({ statuses, reactions, spanMs }: CrowdOrder & { kind: 'notices' }): void {
+  assert(announcement?.kind === 'receipt', 'the announcement is sent');
+  const { conversation, sequence } = announcement.value;
+  const spread = (count: number, act: (client: Client) => Promise<unknown>): void => {
+    for (const [at, client] of clients.slice(0, count).entries())
+      setTimeout(() => void act(client), (spanMs * (at + 1)) / count);
+  };
+  spread(statuses, (client) => client.ask({ op: 'set-status', text: 'At lunch' }));
+  spread(reactions, (client) => client.react(conversation, sequence, '🎉'));
 }
 
 function counting(dialer: Dialer): Dialer {
@@ -115,7 +159,6 @@ function counting(dialer: Dialer): Dialer {
 
 /** A text begins with the time at which it was due, so that delays of this process count as latency. */
 function write(bytes: number, rampMs: number): void {
-  globalThis.gc?.();
   const schedule = [...writers.values()].map((member) => ({
     member,
     dueMs: performance.now() + Math.random() * Math.max(writeMs, rampMs),

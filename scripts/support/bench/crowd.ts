@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { MIB } from '../../../src/base/limits.ts';
+import { limits, MIB } from '../../../src/base/limits.ts';
 import { findProgram } from '../../../src/base/package-files.ts';
 import { timings } from '../../../src/client/timings.ts';
 import { keyFiles } from '../../../src/tls/key-directory.ts';
@@ -20,8 +20,9 @@ import { formatFacts } from './table.ts';
 const peoplePerProcess = 100 * groupMembers;
 /** The first process has few clients. The others pause for their garbage collection, which people on devices of their own do not share. */
 const samplePeople = 10 * groupMembers;
-/** A full garbage collection pauses all clients of a process. Each process collects before it writes, and these flags postpone the next one. */
+/** A full garbage collection pauses all clients of a process. Each process collects before a measurement, and these flags postpone the next one. */
 const collectorFlags = ['--expose-gc', '--no-memory-reducer', '--heap-growing-percent=300'];
+const noticesPerSecond = { statuses: 1, reactions: 5 };
 const settleMs = 4_000;
 const connectMs = 240_000;
 const recoveryMs = 60_000;
@@ -48,9 +49,12 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     await delay(settleMs + count * (timings.perConnectionMs.pause + timings.perConnectionMs.spread));
     const idleKibPerClient = Math.round((1_024 * ((await memoryOf([pid])) - emptyMib)) / count);
     const { node: idleNodeCpuPercent } = await cpuPercentOver(settleMs, pid, crowd);
+    await crowd.ask({ kind: 'collect-garbage' });
     await crowd.ask({ kind: 'write', bytes: plan.bytes, rampMs: count });
     await delay(count + settleMs);
     const chat = await measureChat(crowd, pid, plan.seconds);
+    // Not for pages: after a change of a status, each would have a directory of its own.
+    const notices = plan.browsers ? {} : await measureNotices(crowd, pid, plan.seconds, count);
     const leader = await cluster.leader();
     const peopleOnLeader = await crowd.countOn(leader.id);
     const electionsBeforeKill = leader.term - term;
@@ -61,6 +65,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       idleKibPerClient,
       idleNodeCpuPercent,
       ...chat,
+      ...notices,
       electionsBeforeKill,
     };
     // The crowd stays on its node, also if that no longer leads.
@@ -94,6 +99,28 @@ async function measureChat(crowd: Crowd, pid: number, seconds: number) {
   };
 }
 
+/** The same chat, while people change their status and react to a message in the lobby. */
+async function measureNotices(crowd: Crowd, pid: number, seconds: number, people: number) {
+  const countOf = (perSecond: number): number =>
+    Math.min(Math.ceil(perSecond * seconds), people, limits.reactersPerMessage);
+  const [statuses, reactions] = [countOf(noticesPerSecond.statuses), countOf(noticesPerSecond.reactions)];
+  await crowd.askSample({ kind: 'announce' });
+  await crowd.ask({ kind: 'collect-garbage' });
+  await delay(settleMs);
+  await crowd.askSample({ kind: 'notices', statuses, reactions, spanMs: 1_000 * seconds });
+  const lastMs = performance.now() + 1_000 * seconds;
+  const chat = await measureChat(crowd, pid, seconds);
+  await until('everybody knows every status and reaction', recoveryMs, async () => {
+    return sumOf(await crowd.ask({ kind: 'report' }), 'notices') === people * (statuses + reactions);
+  });
+  return {
+    noticesP50Ms: chat.p50Ms,
+    noticesP99Ms: chat.p99Ms,
+    noticesNodeCpuPercent: chat.nodeCpuPercent,
+    noticesKnownMs: Math.round(performance.now() - lastMs),
+  };
+}
+
 async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, term: number) {
   const others = cluster.runningIds
     .filter((other) => other !== id)
@@ -124,7 +151,7 @@ async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, t
   };
 }
 
-function sumOf(reports: readonly CrowdReport[], figure: 'frames' | 'bytes' | 'dials'): number {
+function sumOf(reports: readonly CrowdReport[], figure: 'frames' | 'bytes' | 'dials' | 'notices'): number {
   return reports.reduce((sum, report) => sum + report[figure], 0);
 }
 
@@ -164,6 +191,10 @@ class Crowd {
 
   ask(order: CrowdOrder): Promise<CrowdReport[]> {
     return Promise.all(this.#children.map((child) => askChild(child, order)));
+  }
+
+  async askSample(order: CrowdOrder): Promise<void> {
+    await Promise.all(this.#children.slice(0, 1).map((child) => askChild(child, order)));
   }
 
   async countOn(node: number): Promise<number> {
