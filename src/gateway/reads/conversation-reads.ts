@@ -92,7 +92,7 @@ export class ConversationReads {
   }
 
   /** Throws `CodedError` NOT_A_MEMBER to others when the group is closed. */
-  members(account: AccountId, groupName: string): NameList<NamedAccount> {
+  members(account: AccountId, groupName: string, user?: string): NameList<NamedAccount> {
     const group = this.#view.groupFor(account, groupName);
     if (group === undefined) throw new CodedError('UNKNOWN_GROUP');
     if (group.passwordHash !== null && !group.includes(account)) throw new CodedError('NOT_A_MEMBER');
@@ -104,9 +104,14 @@ export class ConversationReads {
       ...(moderators.includes(id) ? { moderator: true } : {}),
     });
     return {
-      items: this.#view.membersInOrder(group.id),
+      items: user === undefined ? this.#view.membersInOrder(group.id) : this.#memberNamed(group, user),
       answer: (members) => ({ op: 'members', members: members.map(entryOf) }),
     };
+  }
+
+  #memberNamed(group: GroupView, user: string): readonly NamedAccount[] {
+    const account = this.#view.accountByName(user);
+    return account !== undefined && group.includes(account.id) ? [account] : [];
   }
 
   #keepDays(group: string): { readonly keepDays?: number } {

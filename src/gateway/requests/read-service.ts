@@ -87,7 +87,7 @@ export class ReadService {
         return pager.pages(() => listPeople(view, request.user), request);
       case 'members':
         if (identity === null) throw new CodedError('AUTH_REQUIRED');
-        return pager.pages(() => this.#reads.members(identity.account, request.group), request);
+        return pager.pages(() => this.#reads.members(identity.account, request.group, request.user), request);
     }
   }
 

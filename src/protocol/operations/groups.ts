@@ -269,13 +269,13 @@ export const groupReads = {
   },
   members: {
     scope: 'read',
-    fields: { ...group, ...namePage, ...staleness },
+    fields: { ...group, user: Type.Optional(userName), ...namePage, ...staleness },
     answer: { members: Type.Array(member) },
     http: {
       route: 'GET /groups/:group/members',
       operationId: 'members',
       tag,
-      summary: 'Who is in a group, by name.',
+      summary: 'Who is in a group, by name; with `user`, only that member.',
       errors: unknown,
       fields: httpNamePage,
     },

@@ -87,8 +87,10 @@ t.test('lists: return groups and members in pages, sorted by name', async (t) =>
     listOf(await cy.query({ op: 'members', group: 'zeta', ...page }), 'members').map(({ name }) => name);
   t.same(await members({}), names);
   t.same(await members({ limit: 1, after: 'cy' }), ['Dan']);
+  t.same(await members({ user: 'dan' }), ['Dan']);
   await people[1]?.change({ op: 'leave-group', group: 'zeta' });
   t.same(await members({}), ['cy', 'eve']);
+  for (const user of ['dan', 'nobody']) t.same(await members({ user }), [], `${user} is no member`);
   for (const person of people) person.close();
 });
 
