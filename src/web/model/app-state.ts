@@ -63,12 +63,14 @@ export type ComposerMode =
 
 /** What is loaded only for the open conversation. */
 export interface Details {
+  /** Of a large group at first only some, and the user. */
   readonly members: readonly MemberEntry[];
+  readonly memberCount: number;
   readonly pins: readonly MessageEntry[];
   readonly commands: readonly { readonly name: string; readonly description: string }[];
 }
 
-export const noDetails: Details = { members: [], pins: [], commands: [] };
+export const noDetails: Details = { members: [], memberCount: 0, pins: [], commands: [] };
 
 export interface AppState {
   readonly phase: Phase;

@@ -1,64 +1,130 @@
-/** Keeps members, pinned messages and commands of the open conversation up to date. */
+/**
+ * Keeps members, pinned messages and commands of the open conversation up to date. All pages that show it get its events at once, so each
+ * event loads only what it changes.
+ */
 
 import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
-import type { AppState } from '../model/app-state.ts';
+import type { Reply } from '../../protocol/requests.ts';
+import type { AppState, Details } from '../model/app-state.ts';
 import { noDetails, selectOpen } from '../model/app-state.ts';
-import { isStored } from '../model/conversations.ts';
+import { type Conversation, isStored } from '../model/conversations.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 
+/** Of a larger group, the other members are loaded on demand. */
+export const firstMembers = 100;
+
+type DetailsClient = Pick<Client, 'ask' | 'onEvent'>;
+/** Null if the node did not answer. */
+type Loaded = Promise<Partial<Details> | null>;
+
 export class DetailsLoader {
-  readonly #client: Client;
+  readonly #client: DetailsClient;
   readonly #store: Store<AppState>;
-  readonly #reloader = new Reloader(() => this.#load());
+  readonly #members = this.#reloaderOf((open) => this.#askMembers(open));
+  readonly #pins = this.#reloaderOf((open) => this.#askPins(open));
+  readonly #commands = this.#reloaderOf((open) => this.#askCommands(open));
   readonly stop: () => void;
   #openId: string | null = null;
+  /** The conversation whose members are all wanted. */
+  #listedId: string | null = null;
 
-  constructor(client: Client, store: Store<AppState>) {
+  constructor(client: DetailsClient, store: Store<AppState>) {
     this.#client = client;
     this.#store = store;
     this.stop = store.subscribe(() => {
       if (store.state.openId === this.#openId) return;
       this.#openId = store.state.openId;
+      if (this.#listedId !== this.#openId) this.#listedId = null;
       store.set({ details: noDetails });
       void this.reload();
     });
-    client.onEvent((event) => {
-      if (this.#changesDetails(event)) void this.reload();
-    });
+    client.onEvent((event) => this.#received(event));
   }
 
-  reload(): Promise<void> {
-    return this.#reloader.run();
+  async reload(): Promise<void> {
+    await Promise.all([this.#members.run(), this.#pins.run(), this.#commands.run()]);
   }
 
-  #changesDetails(event: ClientEvent): boolean {
-    if (!('conversation' in event) || event.conversation !== this.#openId) return false;
-    if (event.ev === 'amended')
-      return this.#store.state.details.pins.some(({ sequence }) => sequence === event.sequence);
-    return (
-      event.ev === 'group' || (event.ev === 'changed' && (event.what === 'group' || event.what === 'pin'))
-    );
+  reloadCommands(): Promise<void> {
+    return this.#commands.run();
   }
 
-  async #load(): Promise<void> {
-    const open = selectOpen(this.#store.state);
-    if (open === null || !isStored(open)) return;
-    const conversation = open.id;
-    const [members, pins, commands] = await Promise.all([
-      open.kind === 'group' ? this.#client.members(open.name.slice(1)) : null,
-      this.#client.ask({ op: 'pins', conversation }),
-      this.#client.ask({ op: 'commands', conversation }),
-    ]);
+  /** Completes the list of members, and keeps it complete while the conversation is open. */
+  async listAllMembers(): Promise<void> {
     const { openId, details } = this.#store.state;
-    if (openId !== conversation) return;
-    this.#store.set({
-      details: {
-        members: members?.kind === 'receipt' ? members.value.members : details.members,
-        pins: pins.kind === 'receipt' ? pins.value.messages : details.pins,
-        commands: commands.kind === 'receipt' ? commands.value.commands : details.commands,
-      },
+    this.#listedId = openId;
+    const isComplete = details.members.length > 0 && details.members.length >= details.memberCount;
+    if (!isComplete) await this.#members.run();
+  }
+
+  #received(event: ClientEvent): void {
+    if (!('conversation' in event) || event.conversation !== this.#openId) return;
+    if (event.ev === 'group') void this.#members.run();
+    if (event.ev === 'changed' && event.what === 'group' && event.field === 'moderators')
+      void this.#members.run();
+    if (event.ev === 'changed' && event.what === 'pin') void this.#pins.run();
+    // The list of pins shows no reactions.
+    if (event.ev !== 'amended' || 'reactions' in event) return;
+    if (this.#store.state.details.pins.some(({ sequence }) => sequence === event.sequence))
+      void this.#pins.run();
+  }
+
+  #reloaderOf(ask: (open: Conversation) => Loaded): Reloader {
+    return new Reloader(async () => {
+      const open = selectOpen(this.#store.state);
+      if (open === null || !isStored(open)) return;
+      const loaded = await ask(open);
+      const { openId, details } = this.#store.state;
+      if (loaded !== null && openId === open.id) this.#store.set({ details: { ...details, ...loaded } });
     });
   }
+
+  async #askPins({ id: conversation }: Conversation): Loaded {
+    const outcome = await this.#client.ask({ op: 'pins', conversation });
+    return outcome.kind === 'receipt' ? { pins: outcome.value.messages } : null;
+  }
+
+  async #askCommands({ id: conversation }: Conversation): Loaded {
+    const outcome = await this.#client.ask({ op: 'commands', conversation });
+    return outcome.kind === 'receipt' ? { commands: outcome.value.commands } : null;
+  }
+
+  async #askMembers({ id, kind, name }: Conversation): Loaded {
+    if (kind !== 'group') return null;
+    const group = name.slice(1);
+    if (id !== this.#listedId) {
+      const first = await this.#askFirstMembers(group);
+      if (first !== 'unsupported') return first;
+    }
+    const outcome = await this.#client.ask({ op: 'members', group });
+    if (outcome.kind !== 'receipt') return null;
+    const { members } = outcome.value;
+    return { members, memberCount: members.length };
+  }
+
+  /** Includes the user, whose role the page needs. */
+  async #askFirstMembers(group: string): Promise<Awaited<Loaded> | 'unsupported'> {
+    const client = this.#client;
+    const first = await client.ask({ op: 'members', group, limit: firstMembers + 1 });
+    if (first.kind !== 'receipt') return isUnsupported(first) ? 'unsupported' : null;
+    const { members } = first.value;
+    if (members.length <= firstMembers) return { members, memberCount: members.length };
+    const user = this.#store.state.me;
+    const [own, listed] = await Promise.all([
+      client.ask({ op: 'members', group, user }),
+      client.ask({ op: 'groups', group }),
+    ]);
+    if (own.kind !== 'receipt' || listed.kind !== 'receipt') return isUnsupported(own) ? 'unsupported' : null;
+    return {
+      members: members.some(({ name }) => name === user) ? members : [...members, ...own.value.members],
+      memberCount: listed.value.groups[0]?.members ?? members.length,
+    };
+  }
+}
+
+/** A node of an earlier version knows only the whole list. */
+function isUnsupported(reply: Reply): boolean {
+  return reply.kind === 'rejection' && reply.code === 'BAD_REQUEST';
 }

@@ -67,9 +67,11 @@ export function useSuggestions(field: { readonly current: HTMLTextAreaElement | 
     if (typed.kind !== 'emoji') {
       const find = typed.kind === 'mention' ? findPeople : findCommands;
       setSuggestions(find(context, typed));
-      if (typed.kind === 'mention') await context.app.chat.people.find(typed.beginning);
+      const { people, details } = context.app.chat;
+      if (typed.kind === 'mention')
+        await Promise.all([people.find(typed.beginning), details.listAllMembers()]);
       // Bots change their commands without an event.
-      else if (typed.beginning === '') await context.app.chat.details.reload();
+      else if (typed.beginning === '') await details.reloadCommands();
       if (active.current?.kind === typed.kind) setSuggestions(find(context, active.current));
       return;
     }

@@ -18,7 +18,7 @@ export function ChatHeader({ conversation }: { readonly conversation: Conversati
   const { id, name, kind } = conversation;
   const online = useSelect((state) => state.online);
   const topic = useSelect((state) => state.groups.get(id)?.topic);
-  const { members, pins } = useSelect((state) => state.details);
+  const { members, memberCount, pins } = useSelect((state) => state.details);
   const absence = isLargeTeam(people) ? '' : texts.list.offline;
   const presence = online.has(name) ? texts.list.online : absence;
   const subtitle = {
@@ -47,7 +47,7 @@ export function ChatHeader({ conversation }: { readonly conversation: Conversati
       {kind === 'group' && (
         <HeadButton
           label={texts.chat.details}
-          count={members.length}
+          count={memberCount}
           onClick={show({ kind: 'group', tab: 'members' })}
         >
           <Faces names={members.map((member) => member.name)} />

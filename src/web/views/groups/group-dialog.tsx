@@ -28,6 +28,7 @@ export function GroupDialog({ tab: first }: { readonly tab: GroupTab }): JSX.Ele
   const conversation = useSelect(selectOpen);
   const group = useSelect(({ groups, openId }) => groups.get(openId ?? ''));
   const isOwner = useSelect(({ me }) => group?.owner === me);
+  useEffect(() => void context.app.chat.details.listAllMembers(), [conversation?.id]);
   // The user has left the group or was removed from it.
   useEffect(() => {
     if (conversation === null && close()) location.hash = '#/';

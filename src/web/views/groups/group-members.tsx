@@ -25,7 +25,7 @@ export function GroupMembers({ group: entry }: GroupProps): JSX.Element {
   const { app, texts, nameOf } = useViewContext();
   const words = texts.group;
   const group = entry.name;
-  const members = useSelect((state) => state.details.members);
+  const { members, memberCount } = useSelect((state) => state.details);
   const canModerate = useSelect(selectCanModerate);
   const isOwner = useSelect(({ me }) => entry.owner === me);
   const [shown, setShown] = useState(membersPerPage);
@@ -46,7 +46,7 @@ export function GroupMembers({ group: entry }: GroupProps): JSX.Element {
         />
       )}
       <FormMessages {...messages} />
-      <ul class="members" aria-label={texts.chat.members(members.length)}>
+      <ul class="members" aria-label={texts.chat.members(memberCount)}>
         {members
           .toSorted((a, b) => rank(b) - rank(a))
           .slice(0, shown)
