@@ -1,47 +1,52 @@
 /**
- * Holds the frequent events that concern a whole crowd: reactions in large conversations, and changes of people. Sent at once, each would
- * delay all messages by thousands of writes. Instead, a subscriber gets them before its next message, or in a slow round through all
- * subscribers, and only the newest about each subject.
+ * Holds events that concern a whole crowd, so that other messages do not wait behind thousands of writes. A reader gets them before its next
+ * other message, or in a round through all readers. The round is fast for messages, and slow for reactions and changes of people, of which
+ * only the newest about each subject is sent.
  */
 import type { Clock, Timer } from '../base/clock.ts';
 import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
-import type { AccountId, ChatEvent } from '../chat/vocabulary/types.ts';
-import type { AmendmentPush, DeliveryView } from './ports.ts';
-import { livePushOf } from './present-form.ts';
+import type { AccountId, ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
+import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
+import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 
-/** With fewer subscribers, or fewer members of a group, nothing waits. */
-export const crowdReaders = 512;
-/** Further events are delivered at once. */
+/** An event is held only if the node has so many readers, and its conversation so many members. */
+export const crowdReaders = { notices: 512, messages: 2_048 };
+/** Further events are not held. */
 export const maxDeferredEvents = 256;
-/** A round takes a millisecond for each subscriber. */
-const roundStep = { readers: 32, ms: 32 };
+/** A step of a round ends after so many readers that got an event, or so many in all. A slow round pauses between steps. */
+const roundStep = { served: 32, visited: 256, pauseMs: 32 };
 
 export interface DeferredReader {
   readonly account: AccountId;
+  message(push: Push): void;
   amended(push: AmendmentPush): void;
   changed(change: StateChange): void;
 }
 
 interface DeferredEvent {
-  readonly subject: string;
+  /** Null for a message. */
+  readonly subject: string | null;
   /** A later event has the same subject. */
   isSuperseded: boolean;
+  concerns(account: AccountId): boolean;
   deliver(reader: DeferredReader, isSuperseded: boolean): void;
 }
 
 export class DeferredEvents {
   readonly #view: DeliveryView;
+  readonly #turn: (action: () => void) => void;
   readonly #clock: Clock;
   /** In log order. Events are numbered from 0; `#first` is the number of the first one here. */
   readonly #events: DeferredEvent[] = [];
   #first = 0;
   /** Reader → number of the next event for it. */
   readonly #readers = new Map<DeferredReader, number>();
-  #timer: Timer | null = null;
+  #pause: Timer | null = null;
 
-  constructor(view: DeliveryView, clock: Clock) {
+  constructor(view: DeliveryView, turn: (action: () => void) => void, clock: Clock) {
     this.#view = view;
+    this.#turn = turn;
     this.#clock = clock;
   }
 
@@ -57,76 +62,110 @@ export class DeferredEvents {
     this.#readers.delete(reader);
   }
 
-  /** Call it in log order. Returns the account that caused the event, or null if the event must not wait. */
+  /** Call it in log order. Returns the account that caused the event, or null if the event is not held. */
   defer(event: ChatEvent): AccountId | null {
-    if (this.#readers.size < crowdReaders || this.#events.length >= maxDeferredEvents) return null;
+    if (this.#readers.size < crowdReaders.notices || this.#events.length >= maxDeferredEvents) return null;
+    if (event.kind === 'message') return this.#deferMessage(event);
     if (event.kind === 'amended') return this.#deferReaction(event);
     if (event.kind !== 'changed' || event.change.what !== 'person') return null;
     const { change } = event;
-    this.#add(`${change.account}`, (reader, isSuperseded) => {
-      if (!isSuperseded) reader.changed(change);
+    this.#add({
+      subject: `${change.account}`,
+      concerns: () => true,
+      deliver(reader, isSuperseded) {
+        if (!isSuperseded) reader.changed(change);
+      },
     });
     return change.account;
   }
 
-  /** Call it before any message or amendment: a reader's cursor must not pass a reaction that it has not got. */
-  deliverTo(reader: DeferredReader): void {
-    if (this.#events.length === 0) return;
+  /** Call it before giving the reader a later event: its cursor must not pass one that is held. False if none concerned it. */
+  deliverTo(reader: DeferredReader): boolean {
+    if (this.#events.length === 0) return false;
     const next = this.#readers.get(reader) ?? this.#end;
-    if (next === this.#end) return;
+    if (next === this.#end) return false;
     this.#readers.set(reader, this.#end);
-    for (const event of this.#events.slice(next - this.#first)) event.deliver(reader, event.isSuperseded);
+    const due = this.#events.slice(next - this.#first).filter((event) => event.concerns(reader.account));
+    for (const event of due) event.deliver(reader, event.isSuperseded);
+    return due.length > 0;
   }
 
   stop(): void {
-    this.#timer?.cancel();
+    this.#pause?.cancel();
+    this.#readers.clear();
+    this.#events.length = 0;
+  }
+
+  #deferMessage(event: MessageEvent): AccountId | null {
+    const { conversation: id, sequence, from } = event.message;
+    if (!this.#isCrowded(id, crowdReaders.messages)) return null;
+    const push = messagePushOf(this.#view, event);
+    this.#add({
+      subject: null,
+      concerns: (account) => {
+        const conversation = this.#view.conversation(id);
+        return conversation?.includes(account) === true && conversation.joinedBehind(account) < sequence;
+      },
+      deliver: (reader) => reader.message(push),
+    });
+    return from;
   }
 
   #deferReaction(event: AmendmentEvent): AccountId | null {
     const { conversation: id, sequence, change, by } = event.amendment;
-    const conversation = this.#view.conversation(id);
-    const isLarge =
-      conversation?.kind === 'group'
-        ? conversation.memberCount >= crowdReaders
-        : conversation?.kind === 'lobby';
-    const push = change.kind === 'reaction' && isLarge ? livePushOf(this.#view, event) : null;
+    if (change.kind !== 'reaction' || !this.#isCrowded(id, crowdReaders.notices)) return null;
+    const push = livePushOf(this.#view, event);
     if (push === null) return null;
     const superseded = { ...push, isSuperseded: true } as const;
-    this.#add(`${id} ${sequence}`, (reader, isSuperseded) => {
-      if (this.#view.conversation(id)?.includes(reader.account) === true)
-        reader.amended(isSuperseded ? superseded : push);
+    this.#add({
+      subject: `${id} ${sequence}`,
+      concerns: (account) => this.#view.conversation(id)?.includes(account) === true,
+      deliver: (reader, isSuperseded) => reader.amended(isSuperseded ? superseded : push),
     });
     return by;
   }
 
-  #add(subject: string, deliver: DeferredEvent['deliver']): void {
-    for (const earlier of this.#events) earlier.isSuperseded ||= earlier.subject === subject;
-    this.#events.push({ subject, isSuperseded: false, deliver });
-    if (this.#timer === null) this.#beginRound();
+  #isCrowded(id: ConversationId, least: number): boolean {
+    if (this.#readers.size < least) return false;
+    const conversation = this.#view.conversation(id);
+    return conversation?.kind === 'group'
+      ? conversation.memberCount >= least
+      : conversation?.kind === 'lobby';
+  }
+
+  #add(event: Omit<DeferredEvent, 'isSuperseded'>): void {
+    if (event.subject !== null)
+      for (const earlier of this.#events) earlier.isSuperseded ||= earlier.subject === event.subject;
+    // A round runs whenever there are events.
+    if (this.#events.push({ ...event, isSuperseded: false }) === 1) this.#beginRound();
   }
 
   #beginRound(): void {
-    const readers = this.#readers.keys();
-    const end = this.#end;
-    const step = (): void => {
-      for (let count = 0; count < roundStep.readers; count++) {
-        const next = readers.next();
-        if (next.done) {
-          this.#endRound(end);
-          return;
-        }
-        this.deliverTo(next.value);
-      }
-      this.#timer = this.#clock.after(roundStep.ms, step);
-    };
-    this.#timer = this.#clock.after(roundStep.ms, step);
+    this.#scheduleStep(this.#readers.keys(), this.#end);
   }
 
-  /** All readers have the events below `end`. */
+  /** The round brings all readers to the event numbered `end`, or further. */
+  #scheduleStep(readers: Iterator<DeferredReader>, end: number): void {
+    const step = (): void => this.#step(readers, end);
+    if (this.#events.some(({ subject }) => subject === null)) this.#turn(step);
+    else this.#pause = this.#clock.after(roundStep.pauseMs, step);
+  }
+
+  #step(readers: Iterator<DeferredReader>, end: number): void {
+    for (let served = 0, visited = 0; served < roundStep.served && visited < roundStep.visited; visited++) {
+      const next = readers.next();
+      if (next.done) {
+        this.#endRound(end);
+        return;
+      }
+      if (this.deliverTo(next.value)) served++;
+    }
+    this.#scheduleStep(readers, end);
+  }
+
   #endRound(end: number): void {
     this.#events.splice(0, end - this.#first);
     this.#first = end;
-    this.#timer = null;
     if (this.#events.length > 0) this.#beginRound();
   }
 }

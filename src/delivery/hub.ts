@@ -20,7 +20,7 @@ import { DeferredEvents } from './deferred-events.ts';
 import { addTo, type Lists, register, removeFrom } from './listener-lists.ts';
 import { MemberSelection } from './member-selection.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
-import { livePushOf, threadStateOf } from './present-form.ts';
+import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 
 /** Receives the events of one account. Methods must not throw; each may end the subscription. */
 export interface Subscriber {
@@ -48,7 +48,6 @@ const runMessages = 64;
 /** Events that wait behind a large one. Beyond it every subscriber reads from the store. */
 export const waitingEvents = 10_000;
 
-type MessageEvent = Extract<ChatEvent, { kind: 'message' }>;
 type Action = (subscriber: Subscriber) => void;
 
 export class Hub {
@@ -73,7 +72,7 @@ export class Hub {
     this.#index = index;
     this.#turn = turn;
     this.#audience = new Audience(view, new MemberSelection(this.#byAccount));
-    this.#deferred = new DeferredEvents(view, clock);
+    this.#deferred = new DeferredEvents(view, turn, clock);
   }
 
   /** Number of events that wait behind a large one. */
@@ -146,7 +145,7 @@ export class Hub {
     this.#deferred.stop();
   }
 
-  /** False if the event must not wait. Those who caused it get it at once. */
+  /** False if the event is not held. Those who caused it get it at once. */
   #defer(event: ChatEvent): boolean {
     const by = this.#deferred.defer(event);
     if (by !== null) this.#notifyAccount(by, (own) => this.#deferred.deliverTo(own));
@@ -214,7 +213,7 @@ export class Hub {
       case 'member-entered':
       case 'member-exited':
       case 'owner-changed':
-        for (const reader of this.#audience.ofGroupEvent(event)) reader.group(event);
+        for (const reader of this.#audience.ofGroupEvent(event)) this.#deliverGroupEvent(reader, event);
         return;
       default:
         unreachable(event);
@@ -231,7 +230,7 @@ export class Hub {
 
   #deliverMessage(event: MessageEvent): void {
     const { message } = event;
-    const push = pushOf(this.#view, event);
+    const push = messagePushOf(this.#view, event);
     const deliver: Action = (reader) => {
       this.#deferred.deliverTo(reader);
       reader.message(push);
@@ -255,6 +254,12 @@ export class Hub {
       this.#deferred.deliverTo(reader);
       reader.amended(push);
     });
+  }
+
+  /** After the held messages, which may have the group's earlier name. */
+  #deliverGroupEvent(reader: Subscriber, event: GroupEvent): void {
+    this.#deferred.deliverTo(reader);
+    reader.group(event);
   }
 
   #isLarge(event: ChatEvent): boolean {
@@ -321,7 +326,11 @@ export class Hub {
       else if (event.kind === 'changed')
         this.#deliverSlice(this.#audience.of(event), (reader) => reader.changed(event.change), 0);
       else if ('group' in event)
-        this.#deliverSlice(this.#audience.ofGroupEvent(event), (reader) => reader.group(event), 0);
+        this.#deliverSlice(
+          this.#audience.ofGroupEvent(event),
+          (reader) => this.#deliverGroupEvent(reader, event),
+          0,
+        );
       else this.#deliver(event);
     }
     this.#waiting.splice(0, sentCount);
@@ -335,7 +344,7 @@ export class Hub {
       if (event?.kind !== 'message') break;
       const { message } = event;
       if (run[0] !== undefined && run[0].message.conversation !== message.conversation) break;
-      run.push(pushOf(this.#view, event));
+      run.push(messagePushOf(this.#view, event));
     }
     return run;
   }
@@ -371,8 +380,4 @@ export class Hub {
 interface CredentialWatch {
   readonly credential: number | undefined;
   readonly ended: () => void;
-}
-
-function pushOf(view: DeliveryView, { message, fromName, toName }: MessageEvent): Push {
-  return { kind: 'message', message, fromName, toName, state: threadStateOf(view, message), forms: {} };
 }

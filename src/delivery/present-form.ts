@@ -11,7 +11,7 @@ import type {
   AmendmentEvent,
   Reaction,
 } from '../chat/vocabulary/amendment-types.ts';
-import type { AccountId, Message } from '../chat/vocabulary/types.ts';
+import type { AccountId, ChatEvent, Message } from '../chat/vocabulary/types.ts';
 import type { ChatView } from '../chat/vocabulary/view.ts';
 import type { AmendedEntry, ReactionEntry } from '../protocol/requests.ts';
 import { deletedAccountName, deletedMessageText } from '../protocol/requests.ts';
@@ -95,6 +95,15 @@ function marksOf(view: PresentView, message: Message): MessageState {
   const { replies, lastMs, authors } = thread;
   const users = authors.map((account) => nameOf(view, account));
   return { ...state, replies: { count: replies.length, last: replies.at(-1) ?? sequence, lastMs, users } };
+}
+
+export type MessageEvent = Extract<ChatEvent, { kind: 'message' }>;
+
+export function messagePushOf(
+  view: Pick<ChatView, 'threads'>,
+  { message, fromName, toName }: MessageEvent,
+): Push {
+  return { kind: 'message', message, fromName, toName, state: threadStateOf(view, message), forms: {} };
 }
 
 /** All the state that a new message can have. */

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { decodeMessage } from '../../src/chat/codecs/message-codec.ts';
 import type { Command } from '../../src/chat/commands/registry.ts';
+import { crowdReaders } from '../../src/delivery/deferred-events.ts';
 import { Outbox } from '../../src/delivery/outbox.ts';
 import type { AmendmentPush, Push, Sink } from '../../src/delivery/ports.ts';
 import { presentForms } from '../../src/delivery/present-form.ts';
@@ -124,6 +125,8 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
   { minLength: 20, maxLength: 80 },
 );
 
+const crowdSizes = fc.constantFrom(0, crowdReaders.notices, crowdReaders.messages);
+
 /** Changes an applied message. `which` selects the message, `how` the change. */
 async function amend(world: World, which: number, how: number): Promise<void> {
   const sent = await allSent(world);
@@ -187,8 +190,8 @@ t.test(
   'amendments: a reader that reconnects at random finally shows the current form of each message',
   async () => {
     await fc.assert(
-      fc.asyncProperty(steps, fc.boolean(), async (plan, crowd) => {
-        const world = new World({ crowd });
+      fc.asyncProperty(steps, crowdSizes, async (plan, crowdSize) => {
+        const world = new World({ crowdSize });
         const screen = new Screen(world, world.accounts[0] ?? 0);
         for (const step of plan) await play(world, screen, step);
         world.apply();

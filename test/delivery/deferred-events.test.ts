@@ -2,15 +2,17 @@ import t from 'tap';
 import { crowdReaders, maxDeferredEvents } from '../../src/delivery/deferred-events.ts';
 import { Outbox } from '../../src/delivery/outbox.ts';
 import type { AmendmentPush } from '../../src/delivery/ports.ts';
-import { textTo } from '../chat/support/world.ts';
+import { textOf, textTo } from '../chat/support/world.ts';
 import { group, World } from './support/outbox-world.ts';
 
 /** Longer than a round through the subscribers of a crowd. */
-const roundMs = 2 * crowdReaders;
+const roundMs = 2 * crowdReaders.notices;
+/** The same for a fast round through the larger crowd, at a turn a millisecond. */
+const fastRoundMs = 150;
 
 /** Ann has sent a message to `to`. Cleo has two connections, one of them like an IRC client. */
-async function announced(crowd: boolean, to = group) {
-  const world = new World({ crowd });
+async function announced(crowdSize: number, to = group) {
+  const world = new World({ crowdSize });
   const [ann = 0, bob = 0, cleo = 0] = world.accounts;
   const listen = (account: number, wantsEveryReaction = false): string[] => {
     const seen: string[] = [];
@@ -26,12 +28,12 @@ async function announced(crowd: boolean, to = group) {
       sink: {
         lags: false,
         wantsEveryReaction,
-        push: () => note('message'),
+        push: ({ message }) => note(textOf(message.body)),
         amended,
         caughtUp: () => undefined,
         cut: note,
       },
-      hints: { changed: ({ what }) => note(what) },
+      hints: { changed: ({ what }) => note(what), group: ({ kind }) => note(kind) },
       accountDeleted: () => undefined,
     });
     return seen;
@@ -55,7 +57,7 @@ async function announced(crowd: boolean, to = group) {
 
 for (const to of [group, '#lobby']) {
   t.test(`deferred events: a crowd gets the newest reactions and statuses later, in ${to}`, async (t) => {
-    const { world, bob, react, settled, readers } = await announced(true, to);
+    const { world, bob, react, settled, readers } = await announced(crowdReaders.notices, to);
     for (const reaction of ['a', 'b']) {
       react(reaction);
       world.append(bob, { kind: 'set-status', text: reaction });
@@ -71,7 +73,7 @@ for (const to of [group, '#lobby']) {
 }
 
 t.test('deferred events: they come before a later message or edit, which does not wait', async (t) => {
-  const { world, ann, message, react, settled, readers } = await announced(true);
+  const { world, ann, message, react, settled, readers } = await announced(crowdReaders.notices);
   react('a');
   world.append(ann, textTo('cleo', 'direct'));
   await settled();
@@ -81,11 +83,11 @@ t.test('deferred events: they come before a later message or edit, which does no
   react('c');
   world.append(ann, { kind: 'edit-message', message, text: 'corrected' });
   await settled();
-  t.same(readers.cleo, ['a', 'message', 'ab', 'message', 'abc', 'edit']);
+  t.same(readers.cleo, ['a', 'direct', 'ab', 'to all', 'abc', 'edit']);
 });
 
 t.test('deferred events: somebody outside the group gets none of its reactions', async (t) => {
-  const { world, react, settled, listen } = await announced(true);
+  const { world, react, settled, listen } = await announced(crowdReaders.notices);
   world.append(null, { kind: 'register', name: 'dan', passwordHash: 'x' });
   await settled();
   const dan = listen(world.engine.machine.accountByName('dan')?.id ?? 0);
@@ -96,11 +98,11 @@ t.test('deferred events: somebody outside the group gets none of its reactions',
 });
 
 t.test('deferred events: nothing waits without a crowd, or in a small conversation', async (t) => {
-  for (const [crowd, to] of [
-    [false, '#lobby'],
-    [true, 'bob'],
+  for (const [crowdSize, to] of [
+    [0, '#lobby'],
+    [crowdReaders.notices, 'bob'],
   ] as const) {
-    const { ann, react, settled, listen } = await announced(crowd, to);
+    const { ann, react, settled, listen } = await announced(crowdSize, to);
     const seen = listen(ann);
     await settled();
     react('a');
@@ -112,7 +114,7 @@ t.test('deferred events: nothing waits without a crowd, or in a small conversati
 t.test(
   'deferred events: above their limit they are delivered at once, until a round has ended',
   async (t) => {
-    const { world, react, settled, readers } = await announced(true);
+    const { world, react, settled, readers } = await announced(crowdReaders.notices);
     for (let at = 0; at < maxDeferredEvents; at++) react('a', at % 2 === 0);
     await settled();
     t.same(readers.cleo, []);
@@ -124,5 +126,38 @@ t.test(
     react('c');
     await settled();
     t.same(readers.cleo, []);
+  },
+);
+
+t.test('deferred events: other messages do not wait for one to a whole crowd, and follow it', async (t) => {
+  const { world, ann, listen, readers } = await announced(crowdReaders.messages);
+  await world.clock.advance(fastRoundMs);
+  const last = listen(world.engine.machine.accountByName('absent0')?.id ?? 0);
+  await world.clock.advance(1);
+  world.append(ann, textTo(group, 'to all'));
+  world.append(ann, textTo('cleo', 'direct'));
+  world.apply();
+  t.same([readers.cleo, last], [['to all', 'direct'], []]);
+  await world.clock.advance(fastRoundMs);
+  t.same([readers.cleo, last], [['to all', 'direct'], ['to all']]);
+});
+
+t.test(
+  'deferred events: a message comes before a later event of its group, and only to who was a member',
+  async (t) => {
+    const { world, ann, settled, listen, readers } = await announced(crowdReaders.messages);
+    for (const name of ['dan', 'eve']) world.append(null, { kind: 'register', name, passwordHash: 'x' });
+    await settled();
+    await world.clock.advance(fastRoundMs);
+    const [dan = 0, eve = 0] = ['dan', 'eve'].map((name) => world.engine.machine.accountByName(name)?.id);
+    const seen = { dan: listen(dan), eve: listen(eve) };
+    await settled();
+    world.append(ann, textTo(group, 'before'));
+    world.append(dan, { kind: 'join-group', name: 'team', seen: null, create: false, passwordHash: null });
+    world.append(ann, { kind: 'rename-group', name: 'team', newName: 'all' });
+    await settled();
+    await world.clock.advance(fastRoundMs);
+    t.same(readers.cleo, ['before', 'group-renamed']);
+    t.same(seen, { dan: ['member-joined', 'group-renamed'], eve: [] });
   },
 );

@@ -5,7 +5,7 @@ import { encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
 import type { ChatEvent } from '../../../src/chat/vocabulary/types.ts';
 import { crowdReaders } from '../../../src/delivery/deferred-events.ts';
-import { Hub, sliceReaders } from '../../../src/delivery/hub.ts';
+import { Hub } from '../../../src/delivery/hub.ts';
 import { Outbox } from '../../../src/delivery/outbox.ts';
 import type { Push, Sink } from '../../../src/delivery/ports.ts';
 import { SharedReads } from '../../../src/delivery/shared-reads.ts';
@@ -36,14 +36,12 @@ export class World {
   readonly #unpublished: AppliedEvents<ChatEvent>[] = [];
   readonly accounts: readonly number[];
 
-  /** With `crowd`, the group is so large that the hub serves it in slices, 1 ms apart, and defers its reactions. */
-  constructor(options: { readonly crowd?: boolean } = {}) {
+  /** With `crowd`, the group is so large that the hub serves it in slices, 1 ms apart, and defers its reactions. `crowdSize`: its further members and subscribers. */
+  constructor(options: { readonly crowd?: boolean; readonly crowdSize?: number } = {}) {
     this.engine = this.cluster.node(1);
     this.engine.isHeld = true;
-    const absent = Array.from(
-      { length: options.crowd === true ? crowdReaders : 0 },
-      (_, at) => `absent${at}`,
-    );
+    const { crowd = false, crowdSize = crowd ? crowdReaders.notices : 0 } = options;
+    const absent = Array.from({ length: crowdSize }, (_, at) => `absent${at}`);
     const all = [...names, ...absent];
     for (const name of all) this.append(null, { kind: 'register', name, passwordHash: 'x' });
     this.engine.applyAll();
@@ -65,7 +63,7 @@ export class World {
       (action) => this.clock.after(1, action),
       this.clock,
     );
-    if (options.crowd === true) this.#subscribeCrowd();
+    this.#subscribeCrowd(crowdSize);
     this.engine.onApplied((applied) => this.#unpublished.push(applied));
     this.engine.onReset((index) => {
       this.publish();
@@ -81,10 +79,10 @@ export class World {
     this.#sharedReads = new SharedReads(this.store, this.clock);
   }
 
-  #subscribeCrowd(): void {
+  #subscribeCrowd(size: number): void {
     const ignore = (): void => undefined;
     const account = this.accounts[1] ?? 0;
-    for (let at = 0; at < 2 * sliceReaders; at++) {
+    for (let at = 0; at < size; at++) {
       this.hub.subscribe({
         account,
         message: ignore,
