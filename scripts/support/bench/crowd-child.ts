@@ -20,11 +20,12 @@ export type CrowdOrder =
   | { readonly kind: 'write'; readonly bytes: number; readonly rampMs: number }
   /** Sends a message to the lobby. */
   | { readonly kind: 'announce' }
-  /** Within `spanMs`, so many people change their status, and so many react to the announcement. Everybody is told. */
+  /** Within `spanMs`, so many people change their status, react to the announcement, and write to the lobby. Everybody is told. */
   | {
       readonly kind: 'notices';
       readonly statuses: number;
       readonly reactions: number;
+      readonly announcements: number;
       readonly spanMs: number;
     }
   | { readonly kind: 'collect-garbage' }
@@ -40,7 +41,7 @@ export interface CrowdReport {
   readonly frames: number;
   readonly bytes: number;
   readonly deliveries: number;
-  /** Statuses and reactions that the clients know of. */
+  /** Statuses, reactions and announcements that the clients know of. */
   readonly notices: number;
   /** Attempts to connect, other than for a standby connection. */
   readonly dials: number;
@@ -89,7 +90,10 @@ async function connectAll(order: CrowdOrder & { kind: 'connect' }): Promise<void
   const dialer = counting(dialerFor(trustKeys(publicKey)));
   const open = browsers ? openPage : openClient;
   const onMessage = (text: string): void => {
-    if (text === announcementText) return;
+    if (text === announcementText) {
+      counts.notices++;
+      return;
+    }
     counts.deliveries++;
     latenciesMs.push(Math.round(performance.now() - Number.parseFloat(text)));
   };
@@ -121,14 +125,20 @@ function countNotices(client: Client): void {
   });
 }
 
-function causeNotices({ statuses, reactions, spanMs }: CrowdOrder & { kind: 'notices' }): void {
+function causeNotices({
+  statuses,
+  reactions,
+  announcements,
+  spanMs,
+}: CrowdOrder & { kind: 'notices' }): void {
   assert(announcement?.kind === 'receipt', 'the announcement is sent');
   const { conversation, sequence } = announcement.value;
   const spread = (count: number, act: (client: Client) => Promise<unknown>): void => {
     for (const [at, client] of clients.slice(0, count).entries())
-      setTimeout(() => void act(client), (spanMs * (at + 1)) / count);
+      setTimeout(() => void act(client), (spanMs * at) / count);
   };
   spread(statuses, (client) => client.ask({ op: 'set-status', text: 'At lunch' }));
+  spread(announcements, (client) => client.send('#lobby', announcementText));
   spread(reactions, (client) => client.react(conversation, sequence, '🎉'));
 }
 

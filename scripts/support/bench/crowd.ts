@@ -22,7 +22,7 @@ const peoplePerProcess = 100 * groupMembers;
 const samplePeople = 10 * groupMembers;
 /** A full garbage collection pauses all clients of a process. Each process collects before a measurement, and these flags postpone the next one. */
 const collectorFlags = ['--expose-gc', '--no-memory-reducer', '--heap-growing-percent=300'];
-const noticesPerSecond = { statuses: 1, reactions: 5 };
+const noticesPerSecond = { statuses: 1, reactions: 5, announcements: 0.2 };
 const settleMs = 4_000;
 const connectMs = 240_000;
 const recoveryMs = 60_000;
@@ -99,25 +99,29 @@ async function measureChat(crowd: Crowd, pid: number, seconds: number) {
   };
 }
 
-/** The same chat, while people change their status and react to a message in the lobby. */
+/** The same chat, while people change their status, write to the lobby and react there. */
 async function measureNotices(crowd: Crowd, pid: number, seconds: number, people: number) {
   const countOf = (perSecond: number): number =>
     Math.min(Math.ceil(perSecond * seconds), people, limits.reactersPerMessage);
-  const [statuses, reactions] = [countOf(noticesPerSecond.statuses), countOf(noticesPerSecond.reactions)];
+  const statuses = countOf(noticesPerSecond.statuses);
+  const reactions = countOf(noticesPerSecond.reactions);
+  const announcements = countOf(noticesPerSecond.announcements);
   await crowd.askSample({ kind: 'announce' });
   await crowd.ask({ kind: 'collect-garbage' });
   await delay(settleMs);
-  await crowd.askSample({ kind: 'notices', statuses, reactions, spanMs: 1_000 * seconds });
-  const lastMs = performance.now() + 1_000 * seconds;
+  await crowd.askSample({ kind: 'notices', statuses, reactions, announcements, spanMs: 1_000 * seconds });
   const chat = await measureChat(crowd, pid, seconds);
-  await until('everybody knows every status and reaction', recoveryMs, async () => {
-    return sumOf(await crowd.ask({ kind: 'report' }), 'notices') === people * (statuses + reactions);
+  await until('everybody knows every status, reaction and announcement', recoveryMs, async () => {
+    return (
+      sumOf(await crowd.ask({ kind: 'report' }), 'notices') ===
+      people * (statuses + reactions + announcements + 1)
+    );
   });
   return {
     noticesP50Ms: chat.p50Ms,
     noticesP99Ms: chat.p99Ms,
+    noticesSampleP99Ms: chat.sampleP99Ms,
     noticesNodeCpuPercent: chat.nodeCpuPercent,
-    noticesKnownMs: Math.round(performance.now() - lastMs),
   };
 }
 
