@@ -1,5 +1,5 @@
 /**
- * Holds events that concern a whole crowd, so that other messages do not wait behind thousands of writes. A reader gets them before its next
+ * Defers events that concern a whole crowd, so that other messages do not wait behind thousands of writes. A reader gets them before its next
  * other message, or in a round through all readers. The round is fast for messages, and slow for reactions and changes of people, of which
  * only the newest about each subject is sent.
  */
@@ -10,9 +10,9 @@ import type { AccountId, ChatEvent, ConversationId } from '../chat/vocabulary/ty
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 
-/** An event is held only if the node has so many readers, and its conversation so many members. */
+/** Minimum number of readers on the node, and of members in the conversation. `notices`: reactions and changes of people. */
 export const crowdReaders = { notices: 512, messages: 2_048 };
-/** Further events are not held. */
+/** Further events are not deferred. */
 export const maxDeferredEvents = 256;
 /** A step of a round ends after so many readers that got an event, or so many in all. A slow round pauses between steps. */
 const roundStep = { served: 32, visited: 256, pauseMs: 32 };
@@ -62,7 +62,7 @@ export class DeferredEvents {
     this.#readers.delete(reader);
   }
 
-  /** Call it in log order. Returns the account that caused the event, or null if the event is not held. */
+  /** Call it in log order. Returns the account that caused the event, or null if the event is not deferred. */
   defer(event: ChatEvent): AccountId | null {
     if (this.#readers.size < crowdReaders.notices || this.#events.length >= maxDeferredEvents) return null;
     if (event.kind === 'message') return this.#deferMessage(event);
@@ -79,7 +79,7 @@ export class DeferredEvents {
     return change.account;
   }
 
-  /** Call it before giving the reader a later event: its cursor must not pass one that is held. False if none concerned it. */
+  /** Call it before giving the reader a later event: its cursor must not pass a deferred one. False if none concerned it. */
   deliverTo(reader: DeferredReader): boolean {
     if (this.#events.length === 0) return false;
     const next = this.#readers.get(reader) ?? this.#end;

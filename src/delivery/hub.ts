@@ -145,7 +145,7 @@ export class Hub {
     this.#deferred.stop();
   }
 
-  /** False if the event is not held. Those who caused it get it at once. */
+  /** False if the event is not deferred. The account that caused it gets it at once. */
   #defer(event: ChatEvent): boolean {
     const by = this.#deferred.defer(event);
     if (by !== null) this.#notifyAccount(by, (own) => this.#deferred.deliverTo(own));
@@ -256,7 +256,7 @@ export class Hub {
     });
   }
 
-  /** After the held messages, which may have the group's earlier name. */
+  /** After the deferred messages, which may have the group's earlier name. */
   #deliverGroupEvent(reader: Subscriber, event: GroupEvent): void {
     this.#deferred.deliverTo(reader);
     reader.group(event);

@@ -107,7 +107,7 @@ export function messagePushOf(
 }
 
 /** All the state that a new message can have. */
-export function threadStateOf(
+function threadStateOf(
   view: Pick<ChatView, 'threads'>,
   { conversation, sequence, replyTo }: Message,
 ): MessageState {

@@ -5,12 +5,12 @@
 
 import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
-import type { Reply } from '../../protocol/requests.ts';
 import type { AppState, Details } from '../model/app-state.ts';
 import { noDetails, selectOpen } from '../model/app-state.ts';
 import { type Conversation, isStored } from '../model/conversations.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
+import { isUnsupported } from './unsupported.ts';
 
 /** Of a larger group, the other members are loaded on demand. */
 export const firstMembers = 100;
@@ -104,7 +104,7 @@ export class DetailsLoader {
     return { members, memberCount: members.length };
   }
 
-  /** Includes the user, whose role the page needs. */
+  /** Includes the user, whose role the page needs. A node of an earlier version knows only the whole list. */
   async #askFirstMembers(group: string): Promise<Awaited<Loaded> | 'unsupported'> {
     const client = this.#client;
     const first = await client.ask({ op: 'members', group, limit: firstMembers + 1 });
@@ -122,9 +122,4 @@ export class DetailsLoader {
       memberCount: listed.value.groups[0]?.members ?? members.length,
     };
   }
-}
-
-/** A node of an earlier version knows only the whole list. */
-function isUnsupported(reply: Reply): boolean {
-  return reply.kind === 'rejection' && reply.code === 'BAD_REQUEST';
 }

@@ -9,6 +9,7 @@ import type { DetailsLoader } from './details-loader.ts';
 import type { Reader } from './reader.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
+import { isUnsupported } from './unsupported.ts';
 
 export interface GroupsOptions {
   readonly client: Client;
@@ -22,9 +23,7 @@ const maxSingleLoads = 20;
 /** A node of an earlier version lists all visible groups instead. */
 export async function askOwnGroups(client: Pick<Client, 'ask'>): Promise<Outcome<'groups'>> {
   const outcome = await client.ask({ op: 'groups', joined: true });
-  return outcome.kind === 'rejection' && outcome.code === 'BAD_REQUEST'
-    ? client.ask({ op: 'groups' })
-    : outcome;
+  return isUnsupported(outcome) ? client.ask({ op: 'groups' }) : outcome;
 }
 
 export class Groups {

@@ -10,6 +10,7 @@ import type { AppState } from '../model/app-state.ts';
 import { isLargeTeam, withPeople } from '../model/directory.ts';
 import { addTyping, applyPresence, removeTyping } from '../model/presence.ts';
 import type { Store } from './store.ts';
+import { isUnsupported } from './unsupported.ts';
 
 /** How long a typing notice is shown. */
 const typingMs = 5_000;
@@ -95,8 +96,7 @@ export class People {
     if (pattern === '') return;
     let outcome = await this.#client.ask({ op: 'search', pattern, limit: maxFound });
     // A node of an earlier version knows no limit.
-    if (outcome.kind === 'rejection' && outcome.code === 'BAD_REQUEST')
-      outcome = await this.#client.search(pattern);
+    if (isUnsupported(outcome)) outcome = await this.#client.search(pattern);
     if (outcome.kind === 'receipt') this.learn(outcome.value.users.map(({ name }) => name));
   }
 
