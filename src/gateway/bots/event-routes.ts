@@ -1,8 +1,10 @@
 /** `/api/v1/events`: server-sent events, or the same over a WebSocket. */
+
 import { type Static, Type } from '@sinclair/typebox';
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { CodedError, errorTable } from '../../base/errors.ts';
 import { closed } from '../../protocol/operations/schemas.ts';
+import { splitTlsWrites } from '../connections/tls-writes.ts';
 import { describe } from '../http/operation.ts';
 import { retrySecondsOf } from '../http/problems.ts';
 import type { Resources } from '../http/resources.ts';
@@ -73,6 +75,7 @@ export function addEvents(scope: FastifyInstance, { authenticator }: Resources, 
       for (const [name, value] of Object.entries(reply.getHeaders())) {
         if (value !== undefined) reply.raw.setHeader(name, value);
       }
+      splitTlsWrites(request.raw.socket);
       streams.open(new SseWire(reply.raw), admission);
     },
     wsHandler: (socket, request) => {

@@ -6,6 +6,7 @@ import type { MaterialSource } from '../../tls/transport-security.ts';
 import { awaitClientHello } from './client-hello.ts';
 import type { Counters } from './counters.ts';
 import type { ProxyHeaders } from './proxy-protocol.ts';
+import { splitTlsWrites } from './tls-writes.ts';
 
 const handshakeMs = 5_000;
 /** Unfinished handshakes of one port; further connections are closed. */
@@ -35,6 +36,7 @@ export function createLineServer(
     setClientAddress(socket, clients.get(peerOf(socket)));
     // Set after the handshake: a client that disconnects during it must be closed at once.
     socket.allowHalfOpen = true;
+    splitTlsWrites(socket);
     accept(socket);
   });
   guardHandshakes(secure, tls, counters);

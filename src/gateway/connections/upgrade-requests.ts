@@ -4,12 +4,14 @@
  */
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { splitTlsWrites } from './tls-writes.ts';
 
 /** Returns a server, which never listens, on which only the WebSocket requests of `server` arrive as `upgrade`. */
 export function separateWebSockets(server: Server, event: 'connection' | 'secureConnection'): Server {
   const webSockets = createServer();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     if (asksForWebSocket(request)) {
+      splitTlsWrites(request.socket);
       webSockets.emit('upgrade', request, socket, head);
       return;
     }
