@@ -9,7 +9,7 @@ import { isCompactFrame, jsonOf, unpackCompact } from './compact-frames.ts';
 import { repeatedKey, scanJson } from './json-scan.ts';
 import type { NativeFrame, NativeReply, NativeRequest } from './native.ts';
 import { fieldsOf } from './native-fields.ts';
-import { listIn, type Success } from './requests.ts';
+import { listIn } from './requests.ts';
 
 export type NativeInput =
   | { readonly kind: 'request'; readonly request: NativeRequest }
@@ -147,10 +147,11 @@ function shown(key: string): string {
  */
 export function encodeNative(frame: NativeFrame): readonly string[] {
   const part = JSON.stringify(frame);
-  if (fitsFrame(part)) return [part];
-  const lists = 'ok' in frame && frame.ok ? splitReply(frame, frame.value) : null;
-  if (lists === null) throw new CodedError('FRAME_TOO_LARGE');
-  return lists;
+  if (mostBytes(part) <= limits.frameBytes) return [part];
+  const bytes = encoder.encode(part).length;
+  if (bytes <= limits.frameBytes) return [part];
+  if (!('ok' in frame && frame.ok)) throw new CodedError('FRAME_TOO_LARGE');
+  return splitReply(frame, Math.ceil(bytes / (shareOfFrame * limits.frameBytes)));
 }
 
 /** Parts in their order, as few frames as a safe estimate of their bytes allows. */
@@ -184,37 +185,20 @@ function mostBytes(part: string): number {
 
 const encoder = new TextEncoder();
 
-function fitsFrame(part: string): boolean {
-  return mostBytes(part) <= limits.frameBytes || encoder.encode(part).length <= limits.frameBytes;
-}
+/** Entries differ in size. With this margin, few parts of a list must be split again. */
+const shareOfFrame = 0.9;
 
-/** The reply with a share of its list each time, all but the last one marked `more`; null when it has no list. */
-function splitReply(reply: NativeReply, value: Success): readonly string[] | null {
-  const list = listIn(value);
-  if (list === null) return null;
-  return shares(list.entries).map((share, at, all) => {
-    const more = at < all.length - 1 ? { more: true } : {};
-    return JSON.stringify({ ...reply, value: { ...value, [list.key]: share }, ...more });
-  });
-}
-
-/** Room for what surrounds a share of a list. */
-const replyFrameBytes = 512;
-
-function shares<T>(entries: readonly T[]): readonly (readonly T[])[] {
-  const all: T[][] = [];
-  let share: T[] = [];
-  let bytes = 0;
-  for (const entry of entries) {
-    const needed = encoder.encode(JSON.stringify(entry)).length + 1;
-    if (share.length > 0 && bytes + needed > limits.frameBytes - replyFrameBytes) {
-      all.push(share);
-      share = [];
-      bytes = 0;
-    }
-    share.push(entry);
-    bytes += needed;
+/** Divides the list by its number of entries, since measuring each takes three times as long. All parts but the last are marked `more`. */
+function splitReply(reply: Extract<NativeReply, { ok: true }>, count: number): readonly string[] {
+  const list = listIn(reply.value);
+  if (list === null) throw new CodedError('FRAME_TOO_LARGE');
+  const { key, entries } = list;
+  if (entries.length <= 1) return [JSON.stringify(reply)];
+  const size = Math.ceil(entries.length / count);
+  const parts: string[] = [];
+  for (let from = 0; from < entries.length; from += size) {
+    const value = { ...reply.value, [key]: entries.slice(from, from + size) };
+    parts.push(...encodeNative({ ...reply, value, ...(from + size < entries.length && { more: true }) }));
   }
-  all.push(share);
-  return all;
+  return parts;
 }

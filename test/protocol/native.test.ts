@@ -184,6 +184,31 @@ t.test(
   },
 );
 
+t.test('property: entries of any sizes are split into parts that fit, whole and in order', async (t) => {
+  const entry = fc
+    .tuple(fc.constantFrom('a', 'ë', '語', '\u0001'), fc.constantFrom(1, 300, 10_000))
+    .map(([letter, count]) => ({ name: letter.repeat(count) }));
+  const property = fc.property(
+    fc.array(entry, { maxLength: 60, size: 'max' }),
+    fc.boolean(),
+    (people, continues) => {
+      const parts = encodeNative({
+        q: 1,
+        ok: true,
+        value: { op: 'people', people },
+        ...(continues && { more: true }),
+      });
+      const replies = parts.map((part) => JSON.parse(part));
+      return (
+        parts.every((part) => Buffer.byteLength(part) <= limits.frameBytes) &&
+        replies.every(({ more = false }, at) => more === (continues || at < parts.length - 1)) &&
+        JSON.stringify(replies.flatMap(({ value }) => value.people)) === JSON.stringify(people)
+      );
+    },
+  );
+  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: 50 }));
+});
+
 t.test('encode: the largest possible message fits into a frame', async (t) => {
   const worst: NativeFrame = {
     ev: 'message',
