@@ -25,6 +25,8 @@ export const limits = {
   displayNameChars: 64,
   emailChars: 254,
   searchPatternChars: 64,
+  /** Names in one `people` request. */
+  peoplePerLookup: 250,
   /** Results of one search. */
   findMessages: 100,
   findDefaultMessages: 20,
@@ -53,6 +55,8 @@ export const limits = {
   unnamedPerAccount: 2_000,
   /** Largest group whose members are notified of joins, departures and typing. */
   noticeMembers: 1_000,
+  /** Sharing a larger group does not make two people contacts. */
+  contactMembers: 250,
   /** Largest group for which clients get the cursors of all members. */
   progressMembers: 100,
   /** Out-of-order acknowledgements stored for one member of a conversation. */

@@ -28,6 +28,7 @@ import type {
   ChatEvent,
   ConversationId,
   DeliveryReceipt,
+  ListedAccount,
   NamedAccount,
   Result,
   SessionId,
@@ -141,10 +142,6 @@ export class ChatMachine implements ChatView {
     return this.#tables.accounts.byId(id);
   }
 
-  peekAccount(id: AccountId): Account | undefined {
-    return this.#tables.accounts.peek(id);
-  }
-
   isConfusable(name: string): boolean {
     return this.#tables.accounts.names.isConfusable(name);
   }
@@ -229,7 +226,7 @@ export class ChatMachine implements ChatView {
     return this.#tables.accounts.frozen();
   }
 
-  accountNames(): readonly NamedAccount[] {
+  accountNames(): readonly ListedAccount[] {
     return this.#tables.accounts.names.inOrder;
   }
 

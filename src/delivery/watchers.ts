@@ -8,8 +8,6 @@ import type { Presence } from './presence.ts';
 
 /** Changes within this time are sent together: a node's restart disconnects thousands. At least 1 ms for each watching account. */
 const gatherMs = 250;
-/** Sharing a larger group does not make two people contacts. */
-const contactGroupMembers = 250;
 /** Minimum time between two typing notices of an account in a conversation. Clients show one for a little longer. */
 const typingGapMs = 2_000;
 /** Maximum number of remembered typing notices. */
@@ -157,7 +155,7 @@ export class Watchers {
     const contacts = new Set([account]);
     for (const conversation of this.#options.view.conversationsOf(account)) {
       if (conversation.kind === 'direct') for (const member of conversation.members) contacts.add(member);
-      if (conversation.kind !== 'group' || conversation.memberCount > contactGroupMembers) continue;
+      if (conversation.kind !== 'group' || conversation.memberCount > limits.contactMembers) continue;
       for (const member of conversation.members()) contacts.add(member);
     }
     return contacts;

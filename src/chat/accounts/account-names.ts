@@ -1,17 +1,17 @@
 import { firstAbove } from '../../base/sorted.ts';
 import { foldName, isName } from '../names/names.ts';
 import { asciiSpellings, skeletonOf } from '../names/skeleton.ts';
-import type { AccountId, NamedAccount } from '../vocabulary/types.ts';
+import type { AccountId, ListedAccount } from '../vocabulary/types.ts';
 
 /** The names of all accounts, sorted and found ignoring case. */
 export class AccountNames {
   /** Sorted. Parallel to `#inOrder`. */
   readonly #folded: string[];
-  readonly #inOrder: NamedAccount[];
+  readonly #inOrder: ListedAccount[];
   /** Counts the names that are not ASCII, by appearance. */
   readonly #appearances = new Map<string, number>();
 
-  constructor(accounts: readonly NamedAccount[] = []) {
+  constructor(accounts: readonly ListedAccount[] = []) {
     const named = accounts.map((account) => ({ account, folded: foldName(account.name) }));
     named.sort((a, b) => (a.folded < b.folded ? -1 : 1));
     this.#folded = named.map(({ folded }) => folded);
@@ -19,7 +19,7 @@ export class AccountNames {
     for (const { name } of accounts) this.#countAppearance(name, 1);
   }
 
-  get inOrder(): readonly NamedAccount[] {
+  get inOrder(): readonly ListedAccount[] {
     return this.#inOrder;
   }
 
@@ -29,7 +29,7 @@ export class AccountNames {
   }
 
   /** The names must exist. */
-  inOrderOf(names: readonly string[]): readonly NamedAccount[] {
+  inOrderOf(names: readonly string[]): readonly ListedAccount[] {
     const positions = names.map((name) => this.#positionOf(foldName(name))).sort((a, b) => a - b);
     return positions.flatMap((position) => this.#inOrder[position] ?? []);
   }
@@ -42,12 +42,17 @@ export class AccountNames {
     return this.#appearances.has(skeleton) || (!isPlain && this.#hasPlain(skeleton));
   }
 
-  add({ id, name }: NamedAccount): void {
+  add({ id, name, displayName }: ListedAccount): void {
     const folded = foldName(name);
     const position = this.#positionOf(folded);
     this.#folded.splice(position, 0, folded);
-    this.#inOrder.splice(position, 0, { id, name });
+    this.#inOrder.splice(position, 0, { id, name, displayName });
     this.#countAppearance(name, 1);
+  }
+
+  /** The name must exist. */
+  replace({ id, name, displayName }: ListedAccount): void {
+    this.#inOrder[this.#positionOf(foldName(name))] = { id, name, displayName };
   }
 
   /** The name must exist. */

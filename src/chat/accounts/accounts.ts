@@ -5,7 +5,7 @@ import { foldName } from '../names/names.ts';
 import { accountRow } from '../rows/account-rows.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import { type PackedRows, PackedTable } from '../rows/packed-table.ts';
-import type { Account, AccountId, NamedAccount } from '../vocabulary/types.ts';
+import type { Account, AccountId, ListedAccount, NamedAccount } from '../vocabulary/types.ts';
 import { AccountNames } from './account-names.ts';
 
 /** Size of the cache of decoded accounts: more than the people of a crowded node. A full cache is emptied. */
@@ -22,11 +22,11 @@ interface AccountSet {
 
 /** Names and e-mail addresses of the stored accounts. Collected while their rows are checked, so that a start decodes them once. */
 export class AccountKeys {
-  readonly names: NamedAccount[] = [];
+  readonly names: ListedAccount[] = [];
   readonly idsByEmail = new Map<string, AccountId>();
 
-  add({ id, name, email }: Account): void {
-    this.names.push({ id, name });
+  add({ id, name, displayName, email }: Account): void {
+    this.names.push({ id, name, displayName });
     if (email !== null) this.idsByEmail.set(foldName(email), id);
   }
 }
@@ -51,11 +51,6 @@ export class Accounts {
 
   byId(id: AccountId): Account | undefined {
     return this.#decodedById.get(id) ?? this.#decode(id);
-  }
-
-  /** Like `byId`, but does not add the account to the cache. */
-  peek(id: AccountId): Account | undefined {
-    return this.#decodedById.get(id) ?? this.#rows.get(String(id));
   }
 
   byName(name: string): Account | undefined {
@@ -98,6 +93,7 @@ export class Accounts {
   replace(account: Account): void {
     const before = this.byId(account.id);
     assert(before?.name === account.name && before.uuid === account.uuid, 'an account keeps name and UUID');
+    if (account.displayName !== before.displayName) this.#names.replace(account);
     this.#forget(before);
     this.#put(account);
   }

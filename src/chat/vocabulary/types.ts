@@ -40,6 +40,8 @@ export interface Account {
 }
 
 export type NamedAccount = Pick<Account, 'id' | 'name'>;
+/** What lists of people need, without decoding every account. */
+export type ListedAccount = Pick<Account, 'id' | 'name' | 'displayName'>;
 
 /** The account that makes a request. The gateway has authenticated it; `apply` checks that its credential is still valid. */
 export interface Actor {

@@ -17,6 +17,7 @@ import type {
   AttemptKey,
   ConversationId,
   DeliveryReceipt,
+  ListedAccount,
   MembershipData,
   NamedAccount,
   SessionId,
@@ -25,8 +26,6 @@ import type {
 export interface ChatView {
   accountByName(name: string): Account | undefined;
   accountById(id: AccountId): Account | undefined;
-  /** Like `accountById`, for reading many accounts: does not displace the cached ones. */
-  peekAccount(id: AccountId): Account | undefined;
   accountByEmail(email: string): Account | undefined;
   /** Deleted accounts whose UUID is known, unordered. */
   formerAccounts(): Iterable<{ readonly account: AccountId; readonly uuid: string }>;
@@ -64,7 +63,7 @@ export interface ChatView {
   /** Known only where each user may have a single session. */
   lastLogin(account: AccountId): LastLogin | undefined;
   /** Sorted by lower-cased name. */
-  accountNames(): readonly NamedAccount[];
+  accountNames(): readonly ListedAccount[];
   /** In the same order. Can be read once, over several turns: later entries do not affect it. */
   accounts(): Iterable<Account>;
   session(id: SessionId): SessionView | undefined;

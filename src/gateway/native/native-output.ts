@@ -1,9 +1,11 @@
 import type { ErrorCode } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
 import type { AmendmentPush, Push, Sink } from '../../delivery/ports.ts';
 import type { Part } from '../../protocol/compact-frames.ts';
 import type { Correlation, NativeFrame } from '../../protocol/native.ts';
 import { encodeNative } from '../../protocol/native-codec.ts';
 import type { Reply } from '../../protocol/requests.ts';
+import { listedPersonOf } from '../reads/entries.ts';
 import type { FrameWriter } from './frame-writer.ts';
 import { LoadNotice } from './load-notice.ts';
 import type { NativeDependencies } from './native-dependencies.ts';
@@ -21,6 +23,8 @@ export class NativeOutput implements Sink {
   readonly progress: ReaderProgress;
   /** The client has sent a compact frame. */
   isCompact = false;
+  /** The client watches contacts only, so it is unlikely to know other people. */
+  wantsAuthors = false;
   readonly #writer: FrameWriter;
   readonly #dependencies: NativeDependencies;
   readonly #connection: Connection;
@@ -65,6 +69,7 @@ export class NativeOutput implements Sink {
 
   push(push: Push): number {
     this.progress.pushed(push);
+    if (this.wantsAuthors) this.#describeAuthor(push);
     const plain = this.isCompact ? plainMessageOf(push) : null;
     if (plain !== null) return this.#pushPart(plain, plainMessageBytes + plain.text.length);
     push.forms.native ??= encodeMessage(push);
@@ -85,6 +90,19 @@ export class NativeOutput implements Sink {
     if (code === 'SLOW_READER') counters.slowReaders += 1;
     else logger.error({ code, cause: causeOf(cause) }, 'delivery stopped');
     this.#connection.close(code);
+  }
+
+  /** Otherwise all readers of a large conversation would ask for its latest author at the same time. */
+  #describeAuthor({ message }: Push): void {
+    const { view } = this.#dependencies;
+    const conversation = view.conversation(message.conversation);
+    const isLarge =
+      conversation?.kind === 'group'
+        ? conversation.memberCount > limits.contactMembers
+        : conversation?.kind === 'lobby';
+    const author = isLarge ? view.accountById(message.from) : undefined;
+    if (author !== undefined)
+      this.write({ ev: 'changed', what: 'person', person: listedPersonOf(view, author) });
   }
 
   #pushPart(part: Part, bytes: number): number {

@@ -273,6 +273,7 @@ export class NativeSession {
     if (value.op === 'watch' && this.#subscription !== null) {
       this.#watch ??= new NativeWatch(this.#writer, this.#dependencies.delivery.watchers);
       this.#watch.set(value.on ? this.#subscription.account : null, value.contacts);
+      this.#output.wantsAuthors = value.on && value.contacts === true;
     }
     if (op === 'login') {
       this.#admission.loggedIn();

@@ -2,7 +2,7 @@
 
 import type { StateChange } from '../../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../../chat/vocabulary/group-types.ts';
-import type { AccountId, Message, MessageBody } from '../../chat/vocabulary/types.ts';
+import type { AccountId, ListedAccount, Message, MessageBody } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { MessageState } from '../../delivery/ports.ts';
 import { nameOf } from '../../delivery/present-form.ts';
@@ -62,11 +62,14 @@ export function noticeOf(event: GroupEvent): GroupNotice {
 
 type PeopleView = Pick<ChatView, 'accountById' | 'profiles'>;
 
-export function personOf(view: PeopleView, account: AccountId): PersonEntry {
-  const displayName = view.accountById(account)?.displayName ?? null;
-  const { statusText, statusEmoji, quietUntilMs, picture } = view.profiles.of(account);
+export function personOf(view: PeopleView, id: AccountId): PersonEntry {
+  return listedPersonOf(view, view.accountById(id) ?? { id, name: nameOf(view, id), displayName: null });
+}
+
+export function listedPersonOf(view: PeopleView, { id, name, displayName }: ListedAccount): PersonEntry {
+  const { statusText, statusEmoji, quietUntilMs, picture } = view.profiles.of(id);
   return {
-    name: nameOf(view, account),
+    name,
     ...(displayName === null ? {} : { displayName }),
     ...(statusText === '' ? {} : { statusText }),
     ...(statusEmoji === '' ? {} : { statusEmoji }),

@@ -1,4 +1,5 @@
 /** Answers reads. `Service` has checked login and scope, and has passed the read barrier. */
+
 import { assert, unreachable } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
@@ -14,11 +15,12 @@ import { ConversationReads, type PresenceView } from '../reads/conversation-read
 import type { HistoryReader } from '../reads/history.ts';
 import { MessageSearch, type SearchPort } from '../reads/message-search.ts';
 import { type ListPage, ListPager } from '../reads/name-lists.ts';
-import { listPeople, listUsers, readPicture } from '../reads/people-reads.ts';
+import { listUsers, PeopleReads, readPicture } from '../reads/people-reads.ts';
 import { ThreadReads } from '../reads/thread-reads.ts';
 import type { AccountService } from './account-service.ts';
 import type { AmendmentService } from './amendment-service.ts';
 import type { HookService } from './hook-service.ts';
+import { preparedName } from './name-preparation.ts';
 import type { OutboundService } from './outbound-service.ts';
 import { receipt, rejection } from './replies.ts';
 import type { TokenService } from './token-service.ts';
@@ -43,6 +45,7 @@ type OwnRead = Exclude<ReadRequest['op'], ListRequest['op'] | 'profile' | 'onlin
 export class ReadService {
   readonly #options: ReadServiceOptions;
   readonly #reads: ConversationReads;
+  readonly #people: PeopleReads;
   readonly #threads: ThreadReads;
   readonly #search: MessageSearch;
   readonly #pager: ListPager;
@@ -51,6 +54,7 @@ export class ReadService {
     const { view, presence, history, search = null } = options;
     this.#options = options;
     this.#reads = new ConversationReads(view, presence);
+    this.#people = new PeopleReads(view);
     this.#threads = new ThreadReads(view, history);
     this.#search = new MessageSearch(view, history, search);
     this.#pager = new ListPager(new TurnQueue(options.clock));
@@ -83,8 +87,11 @@ export class ReadService {
         return pager.pages(() => listUsers(view, presence, request), request.op === 'users' ? {} : request);
       case 'groups':
         return pager.pages(() => this.#reads.groups(identity?.account ?? null, request), request);
-      case 'people':
-        return pager.pages(() => listPeople(view, request.user), request);
+      case 'people': {
+        const prepared =
+          request.users === undefined ? request : { ...request, users: preparedName(request.users) };
+        return pager.pages(() => this.#people.list(prepared), request);
+      }
       case 'members':
         if (identity === null) throw new CodedError('AUTH_REQUIRED');
         return pager.pages(() => this.#reads.members(identity.account, request.group, request.user), request);

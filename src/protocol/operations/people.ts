@@ -1,7 +1,17 @@
 import { Type } from '@sinclair/typebox';
 import { limits } from '../../base/limits.ts';
 import { type Change, change, type Operation } from './operation.ts';
-import { closed, flag, httpNamePage, namePage, staleness, text, time, userName } from './schemas.ts';
+import {
+  closed,
+  flag,
+  httpNamePage,
+  namePage,
+  positive,
+  staleness,
+  text,
+  time,
+  userName,
+} from './schemas.ts';
 
 const user = closed({ name: text, online: Type.Boolean() });
 const users = { users: Type.Array(user) };
@@ -63,14 +73,32 @@ export const peopleChanges = {
 export const peopleReads = {
   people: {
     scope: 'read',
-    fields: { user: Type.Optional(userName), ...namePage, ...staleness },
+    fields: {
+      user: Type.Optional(userName),
+      users: Type.Optional(
+        Type.String({
+          description: `Up to ${limits.peoplePerLookup} user names, separated by spaces. Unknown ones are left out.`,
+        }),
+      ),
+      match: Type.Optional(
+        Type.String({
+          maxLength: limits.searchPatternChars,
+          description: 'The beginning of a word in the user name or display name. Ignores case and accents.',
+        }),
+      ),
+      /** Lists nobody if there are more accounts. A count in the answer would keep clients from joining its parts. */
+      maxAccounts: Type.Optional(positive),
+      ...namePage,
+      ...staleness,
+    },
     answer: { people: Type.Array(person) },
     http: {
       route: 'GET /people',
       operationId: 'people',
       tag: 'people',
-      summary: 'Display names and statuses of all users by name, or of one.',
-      errors: ['UNKNOWN_USER'],
+      summary: 'Display names and statuses of all users by name, or of some.',
+      errors: ['UNKNOWN_USER', 'TOO_LONG'],
+      without: ['maxAccounts'],
       fields: httpNamePage,
     },
   },

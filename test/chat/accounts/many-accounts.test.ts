@@ -18,8 +18,6 @@ t.test('more accounts than stay decoded are found by id, name and address, also 
   for (const account of all) accounts.add(account);
   const first = accounts.byId(1);
   t.equal(accounts.byName('person0'), first, 'an account in use is decoded once');
-  t.ok(all.every(({ id, name }) => accounts.peek(id)?.name === name));
-  t.equal(accounts.byId(1), first, 'also after a look at all others');
   for (const { id } of all) accounts.byId(id);
   for (const account of all) {
     if (account.id % 3 === 0) accounts.remove(account.id);

@@ -22,7 +22,7 @@ function pagerWith(turn = () => undefined as unknown): ListPager {
 }
 
 function read(names: string[], pattern: string, page = {}, pager = pagerWith()) {
-  const view = { accountNames: () => names.map((name, id) => ({ id, name })) };
+  const view = { accountNames: () => names.map((name, id) => ({ id, name, displayName: null })) };
   return pager.pages(() => listUsers(view, { isOnline: () => false }, { op: 'search', pattern }), page);
 }
 
