@@ -115,9 +115,14 @@ async function connectAll(order: CrowdOrder & { kind: 'connect' }): Promise<void
 }
 
 function countNotices(client: Client): void {
+  const statuses = new Set<string>();
   let known = 0;
   client.onEvent((event) => {
-    if ('person' in event) counts.notices++;
+    // A page is also told who has written to the lobby.
+    if ('person' in event && event.person.statusText !== undefined && !statuses.has(event.person.name)) {
+      statuses.add(event.person.name);
+      counts.notices++;
+    }
     if (!('reactions' in event)) return;
     const reactions = event.reactions[0]?.users.length ?? 0;
     counts.notices += reactions - known;

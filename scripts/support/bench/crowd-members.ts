@@ -5,7 +5,6 @@ import { systemDigest } from '../../../src/client/http-caller.ts';
 import { type Client, connect, type Dialer, type ServerAddress } from '../../../src/client/index.ts';
 import { systemSecrets } from '../../../src/client/ws-dialer.ts';
 import { selectOpen } from '../../../src/web/model/app-state.ts';
-import type { Directory } from '../../../src/web/model/directory.ts';
 import { openKeyValueStore } from '../../../src/web/platform/storage.ts';
 import { App } from '../../../src/web/session/app.ts';
 import type { SessionPorts } from '../../../src/web/session/ports.ts';
@@ -46,35 +45,57 @@ export async function openClient({ node, dialer, person, onMessage }: MemberOpti
   };
 }
 
-/** The pages of a process start with the same directory: 10,000 copies of it would not fit in memory. */
-let directory: Directory = new Map();
+/** Messages that fit the screen. */
+const screenMessages = 20;
 
 /** Resolves when the page shows the end of the person's group. It stays visible, so it marks every message as read. */
 export async function openPage(options: MemberOptions): Promise<Member> {
   const address = `#${options.person.group}`;
   const app = App.open(portsOf(options));
   const { store } = app;
-  store.set({ people: directory });
-  await until(app, () => store.state.isListLoaded && store.state.people.size > 0);
-  if (directory.size === 0) directory = store.state.people;
+  await until(app, () => store.state.isListLoaded);
   await app.chat.router.show({ kind: 'conversation', address });
   app.chat.reader.setAttention({ isVisible: true, isAtEnd: true });
-  let shown = 0;
+  await lookUpShown(app);
+  let { people } = store.state;
+  const known = new Map(
+    Array.from(store.state.conversations, ([id, { lastSequence }]) => [id, lastSequence]),
+  );
   store.subscribe(() => {
-    const messages = selectOpen(store.state)?.window.messages ?? [];
-    const fresh = messages.slice(messages.findLastIndex(({ sequence }) => sequence <= shown) + 1);
-    for (const { text } of fresh) options.onMessage(text);
-    shown = messages.at(-1)?.sequence ?? shown;
+    if (store.state.people !== people) void lookUpShown(app);
+    ({ people } = store.state);
+    for (const {
+      id,
+      window: { messages },
+    } of store.state.conversations.values()) {
+      const last = known.get(id) ?? 0;
+      for (const { text, sequence } of messages.slice(
+        messages.findLastIndex(({ sequence }) => sequence <= last) + 1,
+      )) {
+        known.set(id, sequence);
+        options.onMessage(text);
+      }
+    }
   });
   return {
     client: app.client,
     close: () => app.chat.close(),
     send(text) {
-      app.chat.people.sendTyping(address);
+      app.chat.presence.sendTyping(address);
       app.sendText({ to: address }, text);
     },
     unconfirmed: () => store.state.outbox.length,
   };
+}
+
+/** What the views ask for: the user, the faces in the header, and the authors on the screen. */
+function lookUpShown({ store: { state }, chat }: App): Promise<unknown> {
+  const faces = state.details.members.slice(0, 3).map(({ name }) => name);
+  const authors =
+    selectOpen(state)
+      ?.window.messages.slice(-screenMessages)
+      .map(({ from }) => from) ?? [];
+  return Promise.all([state.me, ...faces, ...authors].map((name) => chat.people.lookUp(name)));
 }
 
 function until({ store }: App, holds: () => boolean): Promise<void> {

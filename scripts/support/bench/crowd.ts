@@ -38,13 +38,22 @@ export interface CrowdPlan {
 /** Rounds the people up to whole groups. Rejects unless there are as many deliveries as messages and readers imply. */
 export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
   const count = Math.ceil(plan.people / groupMembers) * groupMembers;
-  const people = await populate(cluster, { accounts: count, sessions: count, messages: 0, messageBytes: 0 });
+  // Each page begins with about 50 unread messages.
+  const history = { messages: plan.browsers ? count : 0, messageBytes: plan.bytes };
+  const people = await populate(cluster, {
+    accounts: count,
+    sessions: count,
+    hasDisplayNames: true,
+    ...history,
+  });
   const { id, term } = await cluster.leader();
   const { pid } = cluster.process(id);
   const emptyMib = await memoryOf([pid]);
+  const emptyCpuMs = await cpuOf([pid]);
   const crowd = new Crowd();
   try {
     await crowd.connect(cluster, id, people, plan.browsers);
+    const connectCpuMsPerClient = Math.round((10 * ((await cpuOf([pid])) - emptyCpuMs)) / count) / 10;
     // A crowd takes this long to open its standby connections.
     await delay(settleMs + count * (timings.perConnectionMs.pause + timings.perConnectionMs.spread));
     const idleKibPerClient = Math.round((1_024 * ((await memoryOf([pid])) - emptyMib)) / count);
@@ -53,8 +62,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     await crowd.ask({ kind: 'write', bytes: plan.bytes, rampMs: count });
     await delay(count + settleMs);
     const chat = await measureChat(crowd, pid, plan.seconds);
-    // Not for pages: after a change of a status, each would have a directory of its own.
-    const notices = plan.browsers ? {} : await measureNotices(crowd, pid, plan.seconds, count);
+    const notices = await measureNotices(crowd, pid, plan.seconds, count);
     const leader = await cluster.leader();
     const peopleOnLeader = await crowd.countOn(leader.id);
     const electionsBeforeKill = leader.term - term;
@@ -62,6 +70,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       people: count,
       peopleOnLeader,
       writers: count / groupMembers,
+      connectCpuMsPerClient,
       idleKibPerClient,
       idleNodeCpuPercent,
       ...chat,

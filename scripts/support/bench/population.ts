@@ -37,6 +37,7 @@ export interface PopulationSize {
   readonly messageBytes: number;
   /** Groups of each account; default 1. Only its first has messages. */
   readonly groupsEach?: number;
+  readonly hasDisplayNames?: boolean;
 }
 
 export interface Person {
@@ -115,12 +116,13 @@ async function applyAll(
 
 function* accountProposals(
   machine: ChatMachine,
-  { accounts, groupsEach = 1 }: PopulationSize,
+  { accounts, groupsEach = 1, hasDisplayNames = false }: PopulationSize,
   people: readonly Person[],
 ): Iterable<Proposal> {
   for (let at = 0; at < accounts; at++) {
     const passwordHash = systemSecrets.hex(hashBytes);
-    yield { numbering: null, actor: null, command: { kind: 'register', name: nameOf(at), passwordHash } };
+    const names = { name: nameOf(at), ...(hasDisplayNames && { displayName: `Zoë Number ${at}` }) };
+    yield { numbering: null, actor: null, command: { kind: 'register', ...names, passwordHash } };
     const { id: account, credential } = accountOf(machine, at);
     for (let number = 0; number < groupsEach; number++) {
       const name = number === 0 ? groupOf(at) : `other${number}-${at % Math.ceil(accounts / groupMembers)}`;

@@ -89,6 +89,8 @@ export interface AppState {
   readonly thread: OpenThread | null;
   readonly followedThreads: readonly FollowedThread[];
   readonly people: Directory;
+  /** Then `people` has only those whom the page has needed, and `online` only the user's contacts. */
+  readonly isLargeTeam: boolean;
   /** All groups that the user can see, by conversation id. */
   readonly groups: ReadonlyMap<string, GroupEntry>;
   /** A message has arrived that deserves a notification. */
@@ -138,6 +140,7 @@ export function initialState(settings: Settings): AppState {
     thread: null,
     followedThreads: [],
     people: new Map(),
+    isLargeTeam: false,
     groups: new Map(),
     offersNotifications: false,
     isUnknownGroup: false,

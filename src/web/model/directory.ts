@@ -1,21 +1,26 @@
 /** The people of the chat, and how to find them by any of their names. */
 import { limits } from '../../base/limits.ts';
+import { foldText, wordsOf } from '../../base/name-match.ts';
 import type { PersonEntry } from '../../protocol/requests.ts';
 
 /** By user name in lower case. */
 export type Directory = ReadonlyMap<string, PersonEntry>;
 
+/** Returns `known` itself if nothing differs: a new directory renders the whole page again. */
 export function withPeople(known: Directory, people: readonly PersonEntry[]): Directory {
-  return new Map([...known, ...people.map((person) => [person.name.toLowerCase(), person] as const)]);
+  const changed = people
+    .map((person) => [person.name.toLowerCase(), person] as const)
+    .filter(([name, person]) => JSON.stringify(known.get(name)) !== JSON.stringify(person));
+  return changed.length === 0 ? known : new Map([...known, ...changed]);
 }
 
 export function personOf(directory: Directory, name: string): PersonEntry {
   return directory.get(name.toLowerCase()) ?? { name };
 }
 
-/** Ignores case and accents, so that `zoe` finds "Zoë". */
-export function foldText(text: string): string {
-  return text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+/** The user name if the directory has no other. */
+export function displayNameOf(directory: Directory, name: string): string {
+  return personOf(directory, name).displayName ?? name;
 }
 
 /** People with a name or a word in it that begins with `text`: the exact user name first, then those in `preferred`. */
@@ -24,13 +29,12 @@ export function matchPeople(
   text: string,
   preferred: ReadonlySet<string>,
 ): readonly PersonEntry[] {
-  const words = (names: string): string => ` ${foldText(names).replace(/[._-]/g, ' ')}`;
   const typed = text.replace(/^@/, '').toLowerCase();
-  const wanted = words(typed);
+  const wanted = wordsOf(typed);
   const rank = ({ name }: PersonEntry): number =>
     name.toLowerCase() === typed ? 2 : Number(preferred.has(name));
   return [...directory.values()]
-    .filter(({ name, displayName = '' }) => words(`${name} ${displayName}`).includes(wanted))
+    .filter(({ name, displayName = '' }) => wordsOf(`${name} ${displayName}`).includes(wanted))
     .sort((a, b) => rank(b) - rank(a));
 }
 
@@ -63,9 +67,4 @@ export function proposeUserName(fullName: string): string {
     .join('.')
     .slice(0, limits.nameMaxChars)
     .replace(/[._-]$/, '');
-}
-
-/** In a large team the page follows the presence of its user's contacts only: others may be online without being shown so. */
-export function isLargeTeam(people: Directory): boolean {
-  return people.size > 1_000;
 }

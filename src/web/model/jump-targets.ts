@@ -1,5 +1,6 @@
 /** Results of the jump dialog: known conversations, then people, then groups to join. */
 
+import { foldText } from '../../base/name-match.ts';
 import type { GroupEntry } from '../../protocol/requests.ts';
 import {
   type Conversations,
@@ -9,7 +10,6 @@ import {
   unreadCount,
 } from './conversations.ts';
 import type { Directory } from './directory.ts';
-import { foldText } from './directory.ts';
 
 export type JumpTarget =
   | { readonly kind: 'open'; readonly address: string; readonly title: string; readonly unread: number }

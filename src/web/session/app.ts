@@ -171,6 +171,11 @@ export class App {
 
   // ——— parts of the active session
 
+  /** For views, which may render or handle a reply once more after the session has ended. */
+  lookUp(user: string): void {
+    void this.#chat?.people.lookUp(user);
+  }
+
   get client(): Client {
     return this.chat.client;
   }

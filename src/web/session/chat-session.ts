@@ -9,12 +9,13 @@ import type { AppState } from '../model/app-state.ts';
 import { FailoverMonitor } from '../model/failover.ts';
 import { AccessTokens } from './access-tokens.ts';
 import { DetailsLoader } from './details-loader.ts';
+import { DirectoryLoader } from './directory-loader.ts';
 import { Groups } from './groups.ts';
 import { Notifier } from './notifier.ts';
 import { Organizer } from './organizer.ts';
 import { OwnershipTracker } from './ownership-tracker.ts';
-import { People } from './people.ts';
 import type { SessionPorts } from './ports.ts';
+import { Presence } from './presence.ts';
 import { type NewMessage, Reader } from './reader.ts';
 import { Router } from './router.ts';
 import { Sender } from './sender.ts';
@@ -43,7 +44,8 @@ export class ChatSession {
   readonly client: Client;
   readonly reader: Reader;
   readonly sender: Sender;
-  readonly people: People;
+  readonly people: DirectoryLoader;
+  readonly presence: Presence;
   readonly groups: Groups;
   readonly tokens: AccessTokens;
   readonly threads: ThreadReader;
@@ -89,9 +91,10 @@ export class ChatSession {
     this.reader = reader;
     this.threads = new ThreadReader(client, store);
     this.organizer = new Organizer(client, store, reader);
-    this.notifier = new Notifier(client, store, ports);
+    this.people = new DirectoryLoader(client, store);
+    this.notifier = new Notifier(client, store, this.people, ports);
     this.details = new DetailsLoader(client, store);
-    this.people = new People(client, store, ports);
+    this.presence = new Presence(client, store, clock);
     this.groups = new Groups({ client, store, reader, details: this.details });
     const { threads, organizer, groups } = this;
     this.router = new Router({ store, reader, threads, organizer, groups });
@@ -118,7 +121,7 @@ export class ChatSession {
     this.#reload?.cancel();
     this.#reload = null;
     await Promise.all([
-      this.people.start(),
+      this.people.reload().then(() => this.presence.watch()),
       this.reader.list(),
       this.groups.list(),
       this.threads.list(),
@@ -131,7 +134,7 @@ export class ChatSession {
     const { message, isNews } = arrived;
     this.people.learn([message.from]);
     const reply = message.thread === undefined ? null : await this.threads.receive(arrived, message.thread);
-    if (isNews) this.notifier.announce({ ...arrived, ...reply });
+    if (isNews) await this.notifier.announce({ ...arrived, ...reply });
   }
 
   #scheduleRefresh(): void {
@@ -150,7 +153,7 @@ export class ChatSession {
     this.sender.stop();
     this.#refresh?.cancel();
     this.#reload?.cancel();
-    this.people.stop();
+    this.presence.stop();
     this.details.stop();
     void this.client.close();
   }

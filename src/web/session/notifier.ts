@@ -5,9 +5,10 @@ import type { AppState } from '../model/app-state.ts';
 import type { Relevance } from '../model/attention.ts';
 import { deservesNotification, isQuiet } from '../model/attention.ts';
 import { isPersonal } from '../model/conversations.ts';
-import { personOf } from '../model/directory.ts';
+import { displayNameOf, personOf } from '../model/directory.ts';
 import { plainText } from '../model/markdown.ts';
 import { hashOf, routeToMessage } from '../model/route.ts';
+import type { DirectoryLoader } from './directory-loader.ts';
 import type { SessionPorts } from './ports.ts';
 import type { NewMessage } from './reader.ts';
 import type { Store } from './store.ts';
@@ -18,23 +19,42 @@ const maxAgeMs = 3_600_000;
 export class Notifier {
   readonly #client: Pick<Client, 'ask'>;
   readonly #store: Store<AppState>;
+  readonly #people: DirectoryLoader;
   readonly #ports: SessionPorts;
+  /** Keeps the order of messages whose senders have to be looked up. */
+  #lastLookup = Promise.resolve();
 
-  constructor(client: Pick<Client, 'ask'>, store: Store<AppState>, ports: SessionPorts) {
+  constructor(
+    client: Pick<Client, 'ask'>,
+    store: Store<AppState>,
+    people: DirectoryLoader,
+    ports: SessionPorts,
+  ) {
     this.#client = client;
     this.#store = store;
+    this.#people = people;
     this.#ports = ports;
   }
 
-  announce({ message, isSeen, ...relevance }: NewMessage & Relevance): void {
-    const { openId, settings, conversations, people, me } = this.#store.state;
+  async announce({ message, isSeen, ...relevance }: NewMessage & Relevance): Promise<void> {
+    const { openId, settings, conversations, me } = this.#store.state;
     const conversation = conversations.get(message.conversation);
     const nowMs = this.#ports.clock.wallMs();
     if (conversation === undefined || nowMs - message.sentMs > maxAgeMs) return;
-    const sender = message.via ?? personOf(people, message.from).displayName ?? message.from;
+    const isNotable = deservesNotification(conversation, relevance);
+    if (!isNotable && openId !== conversation.id) return;
+    this.#lastLookup = Promise.all([
+      this.#lastLookup,
+      this.#people.lookUp(message.from),
+      this.#people.lookUp(me),
+    ]).then(() => undefined);
+    await this.#lastLookup;
+    const { people, me: stillMe } = this.#store.state;
+    if (stillMe !== me) return;
+    const sender = message.via ?? displayNameOf(people, message.from);
     const text = (): string => message.file?.name ?? plainText(message.text);
     if (openId === conversation.id) this.#store.set({ announced: `${sender}: ${text()}` });
-    if (!deservesNotification(conversation, relevance) || isQuiet(personOf(people, me), nowMs)) return;
+    if (!isNotable || isQuiet(personOf(people, me), nowMs)) return;
     if (!settings.notifies) this.#store.set({ offersNotifications: true });
     else if (!isSeen) {
       const title = isPersonal(conversation) ? sender : `${sender} · ${conversation.name}`;

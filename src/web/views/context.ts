@@ -23,7 +23,7 @@ export interface ViewContext {
   readonly formats: Formats;
   readonly media: Media;
   readonly people: Directory;
-  /** The display name of a user, or else the user name. */
+  /** The display name of a user, or else the user name. Looks up a person who is missing, and the view renders again. */
   readonly nameOf: (user: string) => string;
   /** A time within the current day. */
   readonly todayMs: number;

@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { deletedAccountName } from '../../protocol/requests.ts';
 import { countUnread } from '../model/attention.ts';
-import { personOf } from '../model/directory.ts';
+import { displayNameOf } from '../model/directory.ts';
 import { createFormats, type Formats } from '../model/format.ts';
 import type { LoginLink } from '../model/route.ts';
 import { Media } from '../platform/media.ts';
@@ -32,8 +32,11 @@ export function Root({ app, link }: { readonly app: App; readonly link: LoginLin
   const formats = useMemo(() => createFormats(localeFor(texts.code)), [texts]);
   const todayMs = useToday(formats);
   const context = useMemo(() => {
-    const nameOf = (user: string): string =>
-      user === deletedAccountName ? texts.list.deletedAccount : (personOf(people, user).displayName ?? user);
+    const nameOf = (user: string): string => {
+      if (user === deletedAccountName) return texts.list.deletedAccount;
+      app.lookUp(user);
+      return displayNameOf(people, user);
+    };
     return { app, texts, formats, todayMs, media, people, nameOf };
   }, [app, texts, formats, todayMs, media, people]);
   useEffect(() => {

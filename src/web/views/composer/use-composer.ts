@@ -56,7 +56,7 @@ export function useComposer(
     setTyped(text);
     if (edited !== null) return;
     app.settings.setDraft(draftKey, text);
-    if (text !== '' && thread === null) app.chat.people.sendTyping(name);
+    if (text !== '' && thread === null) app.chat.presence.sendTyping(name);
   };
   const sendNew = (text: string, followsFiles: boolean): void => {
     if (text === '' || exceedsLimit(text)) return;

@@ -5,7 +5,7 @@ import type { Dialog } from '../../model/app-state.ts';
 import { countUnread } from '../../model/attention.ts';
 import type { Conversation } from '../../model/conversations.ts';
 import { isStored } from '../../model/conversations.ts';
-import { isLargeTeam, personOf } from '../../model/directory.ts';
+import { personOf } from '../../model/directory.ts';
 import { useSelect, useTexts, useViewContext } from '../context.ts';
 import { ConversationIcon, Faces } from '../controls/avatar.tsx';
 import { EmojiText } from '../controls/emoji-text.tsx';
@@ -19,7 +19,8 @@ export function ChatHeader({ conversation }: { readonly conversation: Conversati
   const online = useSelect((state) => state.online);
   const topic = useSelect((state) => state.groups.get(id)?.topic);
   const { members, memberCount, pins } = useSelect((state) => state.details);
-  const absence = isLargeTeam(people) ? '' : texts.list.offline;
+  const isLargeTeam = useSelect((state) => state.isLargeTeam);
+  const absence = isLargeTeam ? '' : texts.list.offline;
   const presence = online.has(name) ? texts.list.online : absence;
   const subtitle = {
     group: topic ?? '',
@@ -53,7 +54,7 @@ export function ChatHeader({ conversation }: { readonly conversation: Conversati
           <Faces names={members.map((member) => member.name)} />
         </HeadButton>
       )}
-      {kind === 'lobby' && !isLargeTeam(people) && (
+      {kind === 'lobby' && !isLargeTeam && (
         <HeadButton label={texts.chat.here} count={online.size} onClick={show({ kind: 'new-conversation' })}>
           <Faces names={[...online]} />
         </HeadButton>

@@ -2,11 +2,11 @@
 
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { foldText } from '../../../base/name-match.ts';
 import type { MessageEntry } from '../../../protocol/requests.ts';
 import { notifyLevelOf } from '../../model/attention.ts';
 import type { Preferences } from '../../model/conversations.ts';
 import { isPersonal, unreadCount } from '../../model/conversations.ts';
-import { foldText } from '../../model/directory.ts';
 import { isHidden, sectionNames } from '../../model/sections.ts';
 import { reportFailure, useClose, useSelect, useViewContext } from '../context.ts';
 import { DialogFrame } from '../controls/dialog-frame.tsx';

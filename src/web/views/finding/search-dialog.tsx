@@ -7,11 +7,12 @@ import { isCharacter, isComposing } from '../../model/keys.ts';
 import type { SearchForm } from '../../model/search-query.ts';
 import { emptySearch, toFindRequest } from '../../model/search-query.ts';
 import type { Catalogue } from '../../texts/en.ts';
-import { useTexts, useViewContext } from '../context.ts';
+import { useSelect, useTexts, useViewContext } from '../context.ts';
 import { DialogFrame } from '../controls/dialog-frame.tsx';
 import { Check, Choice } from '../controls/form.tsx';
 import { titleOf } from '../labels.ts';
 import { MessageCard } from '../messages/message-card.tsx';
+import { PeoplePicker, PersonChip } from '../people/people-picker.tsx';
 import { type SearchResults, useSearch } from './use-search.ts';
 
 export function SearchDialog(): JSX.Element {
@@ -108,31 +109,21 @@ function SearchFilters({
   readonly onChange: (fields: Partial<SearchForm>) => void;
 }): JSX.Element {
   const context = useViewContext();
-  const { app, texts, people } = context;
+  const { app, texts } = context;
   const words = texts.search;
   const id = useId();
-  const [authors, places] = useMemo(() => {
+  const places = useMemo(() => {
     const { conversations, openId } = app.store.state;
     const stored = sortConversations(conversations)
       .filter(isStored)
       .sort((a, b) => Number(b.id === openId) - Number(a.id === openId));
-    const names = [...people.values()].map(
-      ({ name, displayName }) =>
-        [name, displayName === undefined ? name : `${displayName} (@${name})`] as const,
+    return stored.map(
+      (each) => [each.kind === 'lobby' ? each.name : each.id, titleOf(each, context)] as const,
     );
-    return [
-      names.sort((a, b) => a[1].localeCompare(b[1])),
-      stored.map((each) => [each.kind === 'lobby' ? each.name : each.id, titleOf(each, context)] as const),
-    ];
   }, [context]);
   return (
     <div class="filters">
-      <Choice
-        label={words.from}
-        value={form.from}
-        choices={[['', words.anyone], ...authors]}
-        onChoose={(from) => onChange({ from })}
-      />
+      <AuthorFilter from={form.from} onChoose={(from) => onChange({ from })} />
       <Choice
         label={words.place}
         value={form.conversation}
@@ -150,6 +141,50 @@ function SearchFilters({
         </div>
       ))}
       <Check label={words.hasFile} isChecked={form.hasFile} onChange={(hasFile) => onChange({ hasFile })} />
+    </div>
+  );
+}
+
+/** A large team does not fit a list. */
+function AuthorFilter({
+  from,
+  onChoose,
+}: {
+  readonly from: string;
+  readonly onChoose: (from: string) => void;
+}): JSX.Element {
+  const {
+    texts: { search: words },
+    people,
+  } = useViewContext();
+  const isLargeTeam = useSelect((state) => state.isLargeTeam);
+  const authors = useMemo(
+    () =>
+      [...(isLargeTeam ? [] : people.values())]
+        .map(
+          ({ name, displayName }) =>
+            [name, displayName === undefined ? name : `${displayName} (@${name})`] as const,
+        )
+        .sort((a, b) => a[1].localeCompare(b[1])),
+    [people, isLargeTeam],
+  );
+  if (!isLargeTeam)
+    return (
+      <Choice
+        label={words.from}
+        value={from}
+        choices={[['', words.anyone], ...authors]}
+        onChoose={onChoose}
+      />
+    );
+  return (
+    <div class="author-filter">
+      <PeoplePicker label={words.from} excluded={[from]} onPick={onChoose} />
+      {from !== '' && (
+        <div class="chips">
+          <PersonChip name={from} onRemove={() => onChoose('')} />
+        </div>
+      )}
     </div>
   );
 }

@@ -74,6 +74,7 @@ function Mention({
   isInert,
 }: Rendering & { readonly name: string; readonly text: string }): JSX.Element {
   const { app, people, nameOf } = useViewContext();
+  if (name !== everyone) app.lookUp(name);
   const person = people.get(name);
   const classes = `mention${name === normalizeName(me) || name === everyone ? ' mention-me' : ''}`;
   if (person === undefined) return <span class={name === everyone ? classes : undefined}>{text}</span>;

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { isQuiet } from '../../model/attention.ts';
-import { isLargeTeam, personOf } from '../../model/directory.ts';
+import { personOf } from '../../model/directory.ts';
 import { createInvitation } from '../../platform/browser-login.ts';
 import { errorText } from '../../texts/texts.ts';
 import { openConversation, useClose, useSelect, useTexts, useViewContext } from '../context.ts';
@@ -22,6 +22,7 @@ export function PersonCard({ name }: { readonly name: string }): JSX.Element {
   const person = personOf(people, name);
   const isMe = useSelect((state) => state.me === name);
   const isOnline = useSelect((state) => state.online.has(name));
+  const isLargeTeam = useSelect((state) => state.isLargeTeam);
   const act = (): void => {
     if (isMe) app.showDialog({ kind: 'account' });
     else if (close()) openConversation(app, name);
@@ -36,7 +37,7 @@ export function PersonCard({ name }: { readonly name: string }): JSX.Element {
           </h3>
           <p class="hint">
             @{name}
-            {(isOnline || !isLargeTeam(people)) && ` · ${isOnline ? texts.list.online : texts.list.offline}`}
+            {(isOnline || !isLargeTeam) && ` · ${isOnline ? texts.list.online : texts.list.offline}`}
           </p>
         </div>
         {statusOf(person) !== '' && (

@@ -1,0 +1,146 @@
+import t from 'tap';
+import { limits } from '../../../src/base/limits.ts';
+import type { ClientEvent, EventListener } from '../../../src/client/types.ts';
+import { defaultSettings, initialState } from '../../../src/web/model/app-state.ts';
+import { DirectoryLoader, smallTeamPeople } from '../../../src/web/session/directory-loader.ts';
+import { Presence } from '../../../src/web/session/presence.ts';
+import { Store } from '../../../src/web/session/store.ts';
+import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
+
+type Request = Partial<
+  Record<'op' | 'user' | 'users' | 'match' | 'pattern', string> & Record<'limit' | 'maxAccounts', number>
+>;
+
+/** A page whose node has the accounts p0, p1 and so on. */
+function pageOf(accounts: number) {
+  const names = Array.from({ length: accounts }, (_, at) => `p${at}`);
+  const node = { names, displayName: 'listed', isOld: false, isDown: false };
+  const listeners: EventListener[] = [];
+  const asked: Request[] = [];
+  const ask = async (request: Request) => {
+    asked.push(request);
+    const { user, users = user, pattern = '', match = pattern, limit, maxAccounts = names.length } = request;
+    if (node.isDown) return { kind: 'rejection', code: 'UNAVAILABLE' };
+    if (node.isOld && ['users', 'match', 'maxAccounts'].some((key) => key in request))
+      return { kind: 'rejection', code: 'BAD_REQUEST' };
+    const people = (users?.split(' ').filter((name) => names.includes(name)) ?? names)
+      .filter((name) => names.length <= maxAccounts && name.startsWith(match))
+      .slice(0, limit)
+      .map((name) => ({ name, displayName: node.displayName }));
+    return { kind: 'receipt', value: { people, users: people } };
+  };
+  const client = { ask, watch: () => ask({ op: 'watch' }), onEvent: listeners.push.bind(listeners) } as never;
+  const store = new Store(initialState(defaultSettings));
+  return {
+    node,
+    store,
+    asked,
+    loader: new DirectoryLoader(client, store),
+    presence: new Presence(client, store, new VirtualClock()),
+    shown: (name: string) => store.state.people.get(name)?.displayName,
+    tell(event: ClientEvent) {
+      for (const listener of listeners) listener(event);
+    },
+  };
+}
+
+async function largeTeam() {
+  const page = pageOf(2 * smallTeamPeople);
+  await page.loader.reload();
+  page.asked.length = 0;
+  return page;
+}
+
+t.test('directory: a small team takes one request, and somebody new is looked up once', async (t) => {
+  const { loader, node, asked, shown, tell, store } = pageOf(smallTeamPeople);
+  await Promise.all([loader.reload(), loader.lookUp('P1')]);
+  t.same(
+    [asked.splice(0).length, store.state.people.size, store.state.isLargeTeam],
+    [1, smallTeamPeople, false],
+  );
+  node.names.push('bob');
+  for (const name of ['p0', 'bob', 'bob']) tell({ ev: 'presence', users: [{ name, online: true }] });
+  await settle();
+  t.same([asked.map(({ users }) => users), shown('bob')], [['bob'], 'listed']);
+  await loader.reload();
+  t.ok(store.state.isLargeTeam, 'the team has grown');
+});
+
+t.test('directory: an event wins over an older list, and one without news renders nothing', async (t) => {
+  const { loader, shown, tell, store } = pageOf(2);
+  const event = { ev: 'changed', what: 'person', person: { name: 'p0', displayName: 'changed' } } as const;
+  const loading = loader.reload();
+  tell(event);
+  await loading;
+  t.same([shown('p0'), shown('p1')], ['changed', 'listed']);
+  const { state } = store;
+  tell(structuredClone(event));
+  t.equal(store.state, state);
+});
+
+t.test('directory: of a large team, each name is asked for once, and many in one request', async (t) => {
+  const { loader, node, asked, store, tell } = await largeTeam();
+  tell({ ev: 'presence', users: [{ name: 'p7', online: true }] });
+  const render = (names: string[]) => Promise.all(names.map((name) => loader.lookUp(name)));
+  for (let times = 0; times < 2; times++)
+    await render(['p1', 'P1', 'nobody', 'two words', 'x'.repeat(99), '', 'p2']);
+  t.same(
+    asked.splice(0).map(({ users }) => users),
+    ['p1 nobody p2'],
+  );
+  t.same([...store.state.people.keys()], ['p1', 'p2']);
+  await render(node.names.slice(-limits.peoplePerLookup - 1));
+  t.same(
+    asked.map(({ users }) => users?.split(' ').length),
+    [limits.peoplePerLookup, 1],
+  );
+});
+
+t.test(
+  'directory: after a failover or a failed request, those who are shown are asked for again',
+  async (t) => {
+    const { loader, node, asked, store, shown } = await largeTeam();
+    await Promise.all([loader.lookUp('p1'), loader.lookUp('p2')]);
+    const { people } = store.state;
+    Object.assign(node, { displayName: 'renamed', isDown: true });
+    await loader.reload();
+    t.not(store.state.people, people, 'the views render again');
+    await loader.lookUp('p1');
+    t.equal(shown('p1'), 'listed');
+    node.isDown = false;
+    await loader.lookUp('p1');
+    t.equal(shown('p1'), 'renamed');
+    t.same(
+      asked.map(({ users }) => users),
+      ['p1 p2', 'p1', 'p1'],
+    );
+  },
+);
+
+t.test('directory: a search skips outdated texts, and adds the contacts', async (t) => {
+  const { loader, asked, shown, tell } = await largeTeam();
+  tell({ ev: 'presence', users: [{ name: 'p777', online: true }] });
+  await Promise.all(['@p', '@p1', '@p19', '@p199', '#group'].map((text) => loader.find(text)));
+  t.same(
+    asked.flatMap(({ match }) => match ?? []),
+    ['p', 'p199'],
+  );
+  t.same(['p1999', 'p777', 'p778'].map(shown), ['listed', 'listed', undefined]);
+});
+
+t.test('directory: works with a node that knows none of the filters', async (t) => {
+  const { loader, node, store, shown } = pageOf(2 * smallTeamPeople);
+  node.isOld = true;
+  await Promise.all([loader.reload(), loader.lookUp('p1500')]);
+  await loader.find('p199');
+  await settle();
+  t.ok(store.state.isLargeTeam);
+  t.same(['p1500', 'p1999', 'p1501'].map(shown), ['listed', 'listed', undefined]);
+});
+
+t.test('presence: a page of a large team watches contacts, and asks once', async (t) => {
+  const { presence, asked } = await largeTeam();
+  await presence.watch();
+  await presence.watch();
+  t.same(asked, [{ op: 'watch', contacts: true }]);
+});
