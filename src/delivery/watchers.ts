@@ -3,6 +3,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { AccountId, ConversationId } from '../chat/vocabulary/types.ts';
 import type { ChatView } from '../chat/vocabulary/view.ts';
+import { ContactFinder } from './contacts.ts';
 import { MemberSelection } from './member-selection.ts';
 import type { Presence } from './presence.ts';
 
@@ -84,7 +85,8 @@ export class Watchers {
   /** Sends the list as of the last notice, which the next one continues. */
   sendAll(watcher: Watcher): void {
     if (watcher.wantsContacts === true) {
-      send(watcher, completeList(namesOf(this.#lastSent, this.#contactsOf(watcher.account))));
+      const contacts = new ContactFinder(this.#options.view, this.#lastSent).of(watcher.account);
+      send(watcher, completeList(namesOf(this.#lastSent, contacts)));
       return;
     }
     this.#completeList ??= completeList([...this.#lastSent.values()]);
@@ -130,9 +132,10 @@ export class Watchers {
     const went = new Map([...before].filter(([account]) => !this.#lastSent.has(account)));
     if (came.size + went.size === 0) return;
     const all = changeList([...went.values()], [...came.values()]);
+    const finder = new ContactFinder(this.#options.view, new Map([...went, ...came]));
     const noticesFor = ({ wantsContacts, account }: Watcher): readonly SharedNotice[] => {
       if (wantsContacts !== true) return all;
-      const contacts = this.#contactsOf(account);
+      const contacts = finder.of(account);
       return changeList(namesOf(went, contacts), namesOf(came, contacts));
     };
     this.#sendInSlices([...this.#selection.all()], noticesFor);
@@ -149,16 +152,6 @@ export class Watchers {
       this.#sendInSlices(watchers, noticesFor);
       this.#changed();
     });
-  }
-
-  #contactsOf(account: AccountId): ReadonlySet<AccountId> {
-    const contacts = new Set([account]);
-    for (const conversation of this.#options.view.conversationsOf(account)) {
-      if (conversation.kind === 'direct') for (const member of conversation.members) contacts.add(member);
-      if (conversation.kind !== 'group' || conversation.memberCount > limits.contactMembers) continue;
-      for (const member of conversation.members()) contacts.add(member);
-    }
-    return contacts;
   }
 
   /** Not sent in large groups or a busy lobby. */

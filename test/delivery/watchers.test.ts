@@ -145,3 +145,18 @@ t.test('watchers: who asks for contacts learns only of them, also among hundreds
   await clock.advance(1_000);
   t.same([...new Set(watchers.map(({ heard }) => heard.join()))], ['all +bob,-bob,+bob,+cleo']);
 });
+
+t.test('watchers: a change costs one look at a group, however many of its members watch', async (t) => {
+  const { world, clock, one, two, ann, bob, cleo } = pair();
+  const watchers = [ann, ann, bob].map((account) => ({ ...listener(account), wantsContacts: true }));
+  for (const watcher of watchers) one.watchers.watch(watcher);
+  const group = Object(world.engine.machine.groupByName('team'));
+  const looks = t.capture(group, 'members', group.members);
+  two.presence.connect(cleo);
+  await clock.advance(300);
+  t.same(
+    watchers.map(({ heard }) => heard.at(-1)),
+    ['+cleo', '+cleo', '+cleo'],
+  );
+  t.equal(looks().length, 1);
+});
