@@ -119,9 +119,9 @@ export class ConversationReads {
     return ageMs === null ? {} : { keepDays: Math.round(ageMs / dayMs) };
   }
 
-  /** The most recently used conversation comes first. */
-  conversations(account: AccountId): readonly ConversationEntry[] {
-    const own = [...this.#view.conversationsOf(account)];
+  /** The most recently used conversation comes first. `only`: the id of a single one. */
+  conversations(account: AccountId, only?: string): readonly ConversationEntry[] {
+    const own = this.#view.conversationsOf(account).filter(({ id }) => only === undefined || id === only);
     own.sort((a, b) => b.lastIndex - a.lastIndex);
     return own.map((conversation) => {
       const { id, kind, firstSequence, lastSequence, lastIndex } = conversation;

@@ -2,11 +2,14 @@
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { firstAbove } from '../../base/sorted.ts';
+import type { Thread } from '../../chat/vocabulary/thread-types.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { ReadRequest } from '../../protocol/operations.ts';
 import type { MessageEntry, ThreadEntry } from '../../protocol/requests.ts';
 import type { HistoryReader } from './history.ts';
+
+type ThreadsRequest = Extract<ReadRequest, { op: 'threads' }>;
 
 export class ThreadReads {
   readonly #view: ChatView;
@@ -37,12 +40,10 @@ export class ThreadReads {
     return await this.#history.pick(id, all.filter((each) => each > after).slice(0, limit));
   }
 
-  async followed(
-    account: AccountId,
-    limit: number = limits.historyDefaultMessages,
-  ): Promise<readonly ThreadEntry[]> {
+  async followed(account: AccountId, request: ThreadsRequest): Promise<readonly ThreadEntry[]> {
     const view = this.#view;
-    const readable = [...view.threads.followedBy(account)].filter(({ conversation }) =>
+    const { limit = limits.historyDefaultMessages } = request;
+    const readable = this.#followedBy(account, request).filter(({ conversation }) =>
       view.conversation(conversation)?.includes(account),
     );
     readable.sort((a, b) => b.lastMs - a.lastMs || b.root - a.root);
@@ -54,5 +55,14 @@ export class ThreadReads {
         entries.push({ root, read, unread });
     }
     return entries;
+  }
+
+  #followedBy(account: AccountId, { conversation, sequence }: ThreadsRequest): readonly Thread[] {
+    const { threads } = this.#view;
+    if (conversation === undefined && sequence === undefined) return [...threads.followedBy(account)];
+    if (conversation === undefined || sequence === undefined)
+      throw new CodedError('BAD_REQUEST', 'conversation and sequence come together');
+    const thread = this.#view.conversation(conversation) && threads.of(conversation, sequence);
+    return thread?.followers.some((follower) => follower.account === account) ? [thread] : [];
   }
 }

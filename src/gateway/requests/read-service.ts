@@ -111,7 +111,10 @@ export class ReadService {
     const { view, store, history, tokens, hooks, amendments, outbound } = this.#options;
     switch (request.op) {
       case 'conversations':
-        return { op: 'conversations', conversations: this.#reads.conversations(account) };
+        return {
+          op: 'conversations',
+          conversations: this.#reads.conversations(account, request.conversation),
+        };
       case 'tokens':
         return tokens.list(account);
       // The connection itself subscribes.
@@ -139,7 +142,7 @@ export class ReadService {
       case 'thread':
         return { op: 'thread', messages: await this.#threads.thread(account, request) };
       case 'threads':
-        return { op: 'threads', threads: await this.#threads.followed(account, request.limit) };
+        return { op: 'threads', threads: await this.#threads.followed(account, request) };
       case 'find':
         return await this.#search.find(account, request);
       default:

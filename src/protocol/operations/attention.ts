@@ -4,7 +4,7 @@ import { message } from './message-entries.ts';
 import { preferences } from './message-reads.ts';
 import { amendable, ofMessage, unknown } from './messages.ts';
 import { amendment, type Change, change, type Operation } from './operation.ts';
-import { closed, flag, natural, staleness, text } from './schemas.ts';
+import { closed, flag, natural, positive, staleness, text } from './schemas.ts';
 
 const tag = 'conversations';
 const messages = { messages: Type.Array(message) };
@@ -87,7 +87,14 @@ export const attentionReads = {
   },
   threads: {
     scope: 'read',
-    fields: { limit, ...staleness },
+    fields: {
+      conversation: Type.Optional(
+        Type.String({ description: 'An id. With `sequence`: only the thread of that root.' }),
+      ),
+      sequence: Type.Optional(positive),
+      limit,
+      ...staleness,
+    },
     answer: { threads: Type.Array(closed({ root: message, read: natural, unread: natural })) },
     http: {
       route: 'GET /threads',

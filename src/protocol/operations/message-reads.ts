@@ -70,7 +70,10 @@ export const messageReads = {
   /** One's own, with how far one got in each. */
   conversations: {
     scope: 'read',
-    fields: staleness,
+    fields: {
+      conversation: Type.Optional(Type.String({ description: 'Only the one with this id.' })),
+      ...staleness,
+    },
     answer: { conversations: Type.Array(conversation) },
     http: {
       route: 'GET /conversations',

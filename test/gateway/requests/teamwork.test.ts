@@ -73,6 +73,10 @@ t.test(
     for (const follower of [ann, eve]) {
       t.has(await follower.query({ op: 'threads' }), { value: { threads: [{ unread: 2 }] } });
     }
+    const single = { op: 'threads', conversation, sequence: 1 };
+    t.strictSame((await ann.query(single)).value, (await ann.query({ op: 'threads' })).value);
+    t.strictSame((await ann.query({ ...single, sequence: 4 })).value, { op: 'threads', threads: [] });
+    t.has(await ann.query({ op: 'threads', conversation }), { code: 'BAD_REQUEST' });
     t.has(await ann.query({ op: 'conversations' }), {
       value: { conversations: [{ unread: 1, firstUnread: 4 }] },
     });
@@ -81,6 +85,17 @@ t.test(
     await eve.change({ op: 'leave-group', group: 'team' });
     for (const former of [ann, eve]) {
       t.strictSame((await former.query({ op: 'threads' })).value, { op: 'threads', threads: [] });
+      t.strictSame((await former.query(single)).value, { op: 'threads', threads: [] });
+    }
+    for (const [asker, names] of [
+      [ann, [to]],
+      [eve, []],
+    ] as const) {
+      const { conversations } = Object((await asker.query({ op: 'conversations', conversation })).value);
+      t.same(
+        conversations.map(({ name }: { name: string }) => name),
+        names,
+      );
     }
     t.has(await ann.change({ op: 'send', to, text: 'x', thread: 99 }), { code: 'UNKNOWN_MESSAGE' });
     t.has(await ann.change({ op: 'send', to, text: 'x', thread: 1, replyTo: 2 }), { code: 'BAD_REQUEST' });
