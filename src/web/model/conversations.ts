@@ -190,7 +190,7 @@ export function markIncomplete(window: MessageWindow, lastSequence: number): Mes
   return last === 0 || last >= lastSequence ? window : { ...window, hasNewer: true };
 }
 
-function latestProgress(a: Progress | null, b: Progress | null): Progress | null {
+export function latestProgress(a: Progress | null, b: Progress | null): Progress | null {
   if (a === null || b === null) return b ?? a;
   return { delivered: Math.max(a.delivered, b.delivered), read: Math.max(a.read, b.read) };
 }

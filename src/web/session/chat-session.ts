@@ -11,6 +11,7 @@ import { AccessTokens } from './access-tokens.ts';
 import { DetailsLoader } from './details-loader.ts';
 import { DirectoryLoader } from './directory-loader.ts';
 import { Groups } from './groups.ts';
+import { ListRefresher } from './list-refresher.ts';
 import { Notifier } from './notifier.ts';
 import { Organizer } from './organizer.ts';
 import { OwnershipTracker } from './ownership-tracker.ts';
@@ -26,10 +27,8 @@ import { ThreadReader } from './thread-reader.ts';
 const resultMs = 8_000;
 /** Poll interval for unanswered requests after a failover. */
 const pollMs = 20;
-/** Refresh interval for the read progress of groups. */
-const refreshMs = 10_000;
-/** For each connection of a crowded node. Lists are loaded again after `pause`, within `spread`, and refreshed less often. */
-const perConnectionMs = { pause: 1, spread: 4, refresh: 4 };
+/** For each connection of a crowded node. Lists are loaded again after `pause`, within `spread`. */
+const perConnectionMs = { pause: 1, spread: 4 };
 
 export interface ChatSessionHooks {
   /** The session is logged in; called on every connection. */
@@ -58,7 +57,7 @@ export class ChatSession {
   readonly #store: Store<AppState>;
   readonly #hooks: ChatSessionHooks;
   readonly #failover: FailoverMonitor;
-  #refresh: Timer | null = null;
+  readonly #refresher: ListRefresher;
   #reload: Timer | null = null;
   #isClosed = false;
 
@@ -89,6 +88,7 @@ export class ChatSession {
       onUnknownGroup: (address) => void this.router.offerToJoin(address),
     });
     this.reader = reader;
+    this.#refresher = new ListRefresher({ client, store, reader, clock, random: ports.random });
     this.threads = new ThreadReader(client, store);
     this.organizer = new Organizer(client, store, reader);
     this.people = new DirectoryLoader(client, store);
@@ -104,7 +104,7 @@ export class ChatSession {
 
   /** Call on every connection: loads what only transient events report. */
   start(user: string): void {
-    this.#scheduleRefresh();
+    this.#refresher.start();
     this.sender.release(user);
     const { crowd } = this.client;
     if (crowd === 0 || !this.#store.state.isListLoaded) {
@@ -137,21 +137,11 @@ export class ChatSession {
     if (isNews) await this.notifier.announce({ ...arrived, ...reply });
   }
 
-  #scheduleRefresh(): void {
-    const { clock, random } = this.#ports;
-    const extraMs = this.client.crowd * perConnectionMs.refresh * random.fraction();
-    this.#refresh?.cancel();
-    this.#refresh = clock.after(refreshMs + extraMs, () => {
-      this.#scheduleRefresh();
-      if (this.#store.state.node !== null) this.reader.refresh();
-    });
-  }
-
   /** Reports nothing afterwards. */
   close(): void {
     this.#isClosed = true;
     this.sender.stop();
-    this.#refresh?.cancel();
+    this.#refresher.stop();
     this.#reload?.cancel();
     this.presence.stop();
     this.details.stop();

@@ -88,15 +88,18 @@ export class Reader {
     client.onEvent((event) => this.#received(event));
   }
 
-  /**
-   * Call periodically: refreshes what no event reports, namely the read progress of groups and what the user has read on other devices.
-   */
+  /** Reloads the list if the read progress of a group, or what the user has read on other devices, may have changed. */
   refresh(): void {
-    const { conversations, isListLoaded, me } = this.#state;
+    const { conversations, isListLoaded } = this.#state;
     const isUnread = [...conversations.values()].some(({ unread }) => unread > 0);
-    const open = this.#openConversation;
-    const isAwaited = open?.kind === 'group' && awaitsProgress(open, me);
-    if (this.#attention.isVisible && (isUnread || isAwaited || !isListLoaded)) void this.list();
+    if (this.#attention.isVisible && (isUnread || this.awaitedGroup !== null || !isListLoaded))
+      void this.list();
+  }
+
+  /** Id of the visible group, if the status of a message in it can still change. No event reports that. */
+  get awaitedGroup(): string | null {
+    const open = this.#attention.isVisible ? this.#openConversation : null;
+    return open?.kind === 'group' && awaitsProgress(open, this.#state.me) ? open.id : null;
   }
 
   /** Reloads the list of conversations. */
@@ -275,14 +278,11 @@ export class Reader {
         this.#lateChanges.addAmendment(event);
         this.#updateConversation(event.conversation, (known) => applyAmendment(known, event));
         return;
-      case 'group':
-        // The event may be incomplete; the list is authoritative.
-        void this.list();
-        return;
       case 'changed':
         if (event.what === 'read')
           this.#updateConversation(event.conversation, (known) => applyReadMark(known, event.sequence));
         return;
+      case 'group':
       case 'presence':
       case 'typing':
         return;

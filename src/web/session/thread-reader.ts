@@ -10,6 +10,7 @@ import { isPersonal, newConversation } from '../model/conversations.ts';
 import { findMessage } from '../model/message-window.ts';
 import type { OpenThread } from '../model/threads.ts';
 import { findFollowed, mergeMessages } from '../model/threads.ts';
+import { FollowedThreads } from './followed-threads.ts';
 import { LateChanges } from './late-changes.ts';
 import type { Attention } from './ports.ts';
 import type { NewMessage } from './reader.ts';
@@ -23,7 +24,7 @@ type ThreadClient = Pick<Client, 'onEvent' | 'ask'>;
 export class ThreadReader {
   readonly #client: ThreadClient;
   readonly #store: Store<AppState>;
-  readonly #list = new Reloader(() => this.#loadList());
+  readonly #followed: FollowedThreads;
   readonly #readMark = new Reloader(() => this.#sendReadMark());
   readonly #lateChanges = new LateChanges();
   /** The end of the open thread is on the screen. */
@@ -34,11 +35,12 @@ export class ThreadReader {
   constructor(client: ThreadClient, store: Store<AppState>) {
     this.#client = client;
     this.#store = store;
+    this.#followed = new FollowedThreads(client, store);
     client.onEvent((event) => this.#received(event));
   }
 
   list(): Promise<void> {
-    return this.#list.run();
+    return this.#followed.reloadAll();
   }
 
   async open({ id, window }: Conversation, root: number): Promise<void> {
@@ -84,7 +86,7 @@ export class ThreadReader {
     change: { readonly read: number } | { readonly follow: boolean },
   ): Promise<Reply> {
     const reply = await this.#client.ask({ op: 'mark-thread', conversation, sequence, ...change });
-    if (reply.kind === 'receipt') await this.list();
+    if (reply.kind === 'receipt') await this.#followed.reload({ conversation, sequence });
     return reply;
   }
 
@@ -102,7 +104,8 @@ export class ThreadReader {
     const conversation = conversations.get(message.conversation) ?? newConversation(message.to);
     // A root that is not loaded may be the user's.
     const authors = [message.from, findMessage(conversation.window, root)?.from ?? me];
-    if (isFollowed() || isMentioned || isPersonal(conversation) || authors.includes(me)) await this.list();
+    if (isFollowed() || isMentioned || isPersonal(conversation) || authors.includes(me))
+      await this.#followed.reload({ conversation: message.conversation, sequence: root });
     if (isSeen) void this.#readMark.run();
     return { isSeen, isFollowed: isFollowed() };
   }
@@ -127,11 +130,6 @@ export class ThreadReader {
     }
   }
 
-  async #loadList(): Promise<void> {
-    const outcome = await this.#client.ask({ op: 'threads' });
-    if (outcome.kind === 'receipt') this.#store.set({ followedThreads: outcome.value.threads });
-  }
-
   async #sendReadMark(): Promise<void> {
     const { thread, followedThreads } = this.#store.state;
     if (!this.#isWatched || thread?.state !== 'loaded') return;
@@ -142,15 +140,9 @@ export class ThreadReader {
   }
 
   #received(event: ClientEvent): void {
-    const { followedThreads } = this.#store.state;
-    if (event.ev === 'amended') {
-      this.#lateChanges.addAmendment(event);
-      this.#change((thread) => ({ ...thread, messages: applyAmendments(thread.messages, [event]) }));
-      if (findFollowed(followedThreads, event.conversation, event.sequence) !== null) void this.list();
-    }
-    const isOfFollowed =
-      event.ev === 'group' && followedThreads.some(({ root }) => root.conversation === event.conversation);
-    if (isOfFollowed || (event.ev === 'changed' && event.what === 'thread')) void this.list();
+    if (event.ev !== 'amended') return;
+    this.#lateChanges.addAmendment(event);
+    this.#change((thread) => ({ ...thread, messages: applyAmendments(thread.messages, [event]) }));
   }
 
   #change(change: (thread: OpenThread) => OpenThread): void {

@@ -1,0 +1,78 @@
+/** Keeps the list of followed threads up to date. A node reads each listed thread from its disk, so an event loads only its own thread. */
+
+import { limits } from '../../base/limits.ts';
+import type { Client } from '../../client/client.ts';
+import type { ClientEvent } from '../../client/types.ts';
+import type { AppState, MessagePlace } from '../model/app-state.ts';
+import { findFollowed } from '../model/threads.ts';
+import { Reloader } from './reloader.ts';
+import type { Store } from './store.ts';
+
+const maxSingleLoads = 20;
+
+export class FollowedThreads {
+  readonly #client: Pick<Client, 'ask'>;
+  readonly #store: Store<AppState>;
+  readonly #loads = new Reloader(() => this.#load());
+  /** The roots that the next load is for; null: all. */
+  #outdated: Map<string, MessagePlace> | null = new Map();
+
+  constructor(client: Pick<Client, 'onEvent' | 'ask'>, store: Store<AppState>) {
+    this.#client = client;
+    this.#store = store;
+    client.onEvent((event) => this.#received(event));
+  }
+
+  reloadAll(): Promise<void> {
+    this.#outdated = null;
+    return this.#loads.run();
+  }
+
+  reload({ conversation, sequence }: MessagePlace): Promise<void> {
+    this.#outdated?.set(`${conversation} ${sequence}`, { conversation, sequence });
+    return this.#loads.run();
+  }
+
+  async #load(): Promise<void> {
+    const roots = this.#outdated;
+    this.#outdated = new Map();
+    if (roots !== null && roots.size <= maxSingleLoads && (await this.#loadSome([...roots.values()]))) return;
+    const outcome = await this.#client.ask({ op: 'threads' });
+    if (outcome.kind === 'receipt') this.#store.set({ followedThreads: outcome.value.threads });
+    else this.#outdated = null;
+  }
+
+  /** False if a request failed, as on a node that is too old to answer for one thread. */
+  async #loadSome(roots: readonly MessagePlace[]): Promise<boolean> {
+    const outcomes = await Promise.all(roots.map((root) => this.#client.ask({ op: 'threads', ...root })));
+    const known = this.#store.state.followedThreads;
+    const replaced = roots.map(({ conversation, sequence }) => findFollowed(known, conversation, sequence));
+    const threads = known.filter((thread) => !replaced.includes(thread));
+    for (const outcome of outcomes) {
+      if (outcome.kind !== 'receipt') return false;
+      threads.push(...outcome.value.threads);
+    }
+    threads.sort(
+      ({ root: a }, { root: b }) =>
+        (b.replies?.lastMs ?? 0) - (a.replies?.lastMs ?? 0) || b.sequence - a.sequence,
+    );
+    this.#store.set({ followedThreads: threads.slice(0, limits.historyDefaultMessages) });
+    return true;
+  }
+
+  #received(event: ClientEvent): void {
+    const { followedThreads, me } = this.#store.state;
+    if (event.ev === 'changed' && event.what === 'thread') void this.reload(event);
+    if (event.ev === 'amended' && findFollowed(followedThreads, event.conversation, event.sequence) !== null)
+      void this.reload(event);
+    if (event.ev !== 'group') return;
+    const isOwnJoin = event.kind === 'joined' && event.user === me;
+    const isOfAnother = 'user' in event && event.user !== me;
+    // Who joins a group again follows its threads again.
+    if (
+      isOwnJoin ||
+      (!isOfAnother && followedThreads.some(({ root }) => root.conversation === event.conversation))
+    )
+      void this.reloadAll();
+  }
+}
