@@ -51,7 +51,7 @@ const program: Program = {
     },
     { name: 'browsers', help: 'with --people: the clients run the code of the chat page' },
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
-    { name: 'groups', value: 'G', help: 'with --growth: groups of each account (default 1)' },
+    { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
     { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
     { name: 'search', value: 'M', help: 'without a cluster: search among M messages' },
@@ -108,7 +108,8 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (first && second) throw new CodedError('USAGE', `--${first[0]} and --${second[0]} exclude each other`);
   const stray = isGiven('peers') ? undefined : ['rounds', 'picture'].find(isGiven);
   if (stray !== undefined) throw new CodedError('USAGE', `--${stray} needs --peers`);
-  if (isGiven('groups') && !isGiven('growth')) throw new CodedError('USAGE', '--groups needs --growth');
+  if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
+    throw new CodedError('USAGE', '--groups needs --growth or --people');
   if (isGiven('browsers') && !isGiven('people')) throw new CodedError('USAGE', '--browsers needs --people');
   return first?.[1] ?? throughputOnly;
 }

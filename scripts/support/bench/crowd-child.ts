@@ -41,7 +41,10 @@ export interface CrowdReport {
   readonly frames: number;
   readonly bytes: number;
   readonly deliveries: number;
-  /** Statuses, reactions and announcements that the clients know of. */
+  /** Statuses that the clients know of, and how often a client has connected again, which may make it miss some. */
+  readonly statuses: number;
+  readonly reconnects: number;
+  /** Reactions and announcements that the clients know of. */
   readonly notices: number;
   /** Attempts to connect, other than for a standby connection. */
   readonly dials: number;
@@ -61,7 +64,16 @@ tls.DEFAULT_ECDH_CURVE = 'X25519';
 const nodes: number[] = [];
 const clients: Client[] = [];
 const writers = new Map<string, Member>();
-const counts = { sent: 0, deliveries: 0, notices: 0, dials: 0, frames: 0, bytes: 0 };
+const counts = {
+  sent: 0,
+  deliveries: 0,
+  statuses: 0,
+  reconnects: 0,
+  notices: 0,
+  dials: 0,
+  frames: 0,
+  bytes: 0,
+};
 const latenciesMs: number[] = [];
 let announcement: Outcome<'send'> | undefined;
 let writing: NodeJS.Timeout | undefined;
@@ -104,6 +116,7 @@ async function connectAll(order: CrowdOrder & { kind: 'connect' }): Promise<void
       const at = nodes.push(client.node ?? 0) - 1;
       client.onStatus(({ kind }) => {
         if (kind === 'connecting') counts.dials++;
+        if (kind === 'resumed') counts.reconnects++;
         nodes[at] = client.node ?? 0;
       });
       countNotices(client);
@@ -121,7 +134,7 @@ function countNotices(client: Client): void {
     // A page is also told who has written to the lobby.
     if ('person' in event && event.person.statusText !== undefined && !statuses.has(event.person.name)) {
       statuses.add(event.person.name);
-      counts.notices++;
+      counts.statuses++;
     }
     if (!('reactions' in event)) return;
     const reactions = event.reactions[0]?.users.length ?? 0;

@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { limits, MIB } from '../../../src/base/limits.ts';
 import { findProgram } from '../../../src/base/package-files.ts';
+import { type Client, connect } from '../../../src/client/index.ts';
 import { timings } from '../../../src/client/timings.ts';
+import { dialerFor } from '../../../src/client/ws-dialer.ts';
 import { keyFiles } from '../../../src/tls/key-directory.ts';
 import { quantile } from '../../../test/harness/drill/outages.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
@@ -31,6 +33,8 @@ export interface CrowdPlan {
   readonly people: number;
   readonly seconds: number;
   readonly bytes: number;
+  /** Groups of each person. Only one has messages. */
+  readonly groups: number;
   /** Run the code of the chat page, and not only the library. */
   readonly browsers: boolean;
 }
@@ -41,8 +45,9 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
   // Each page begins with about 50 unread messages.
   const history = { messages: plan.browsers ? count : 0, messageBytes: plan.bytes };
   const people = await populate(cluster, {
-    accounts: count,
-    sessions: count,
+    accounts: count + groupMembers,
+    sessions: count + groupMembers,
+    groupsEach: plan.groups,
     hasDisplayNames: true,
     ...history,
   });
@@ -52,7 +57,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
   const emptyCpuMs = await cpuOf([pid]);
   const crowd = new Crowd();
   try {
-    await crowd.connect(cluster, id, people, plan.browsers);
+    await crowd.connect(cluster, id, people.slice(0, count), plan.browsers);
     const connectCpuMsPerClient = Math.round((10 * ((await cpuOf([pid])) - emptyCpuMs)) / count) / 10;
     // A crowd takes this long to open its standby connections.
     await delay(settleMs + count * (timings.perConnectionMs.pause + timings.perConnectionMs.spread));
@@ -62,7 +67,10 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     await crowd.ask({ kind: 'write', bytes: plan.bytes, rampMs: count });
     await delay(count + settleMs);
     const chat = await measureChat(crowd, pid, plan.seconds);
-    const notices = await measureNotices(crowd, pid, plan.seconds, count);
+    const [notices] = await Promise.all([
+      measureNotices(crowd, pid, plan.seconds, count),
+      comeAndGo(cluster, people.slice(count, count + plan.seconds)),
+    ]);
     const leader = await cluster.leader();
     const peopleOnLeader = await crowd.countOn(leader.id);
     const electionsBeforeKill = leader.term - term;
@@ -75,6 +83,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       idleNodeCpuPercent,
       ...chat,
       ...notices,
+      reconnectsBeforeKill: sumOf(await crowd.ask({ kind: 'report' }), 'reconnects'),
       electionsBeforeKill,
     };
     // The crowd stays on its node, also if that no longer leads.
@@ -121,9 +130,10 @@ async function measureNotices(crowd: Crowd, pid: number, seconds: number, people
   await crowd.askSample({ kind: 'notices', statuses, reactions, announcements, spanMs: 1_000 * seconds });
   const chat = await measureChat(crowd, pid, seconds);
   await until('everybody knows every status, reaction and announcement', recoveryMs, async () => {
+    const reports = await crowd.ask({ kind: 'report' });
     return (
-      sumOf(await crowd.ask({ kind: 'report' }), 'notices') ===
-      people * (statuses + reactions + announcements + 1)
+      sumOf(reports, 'notices') === people * (reactions + announcements + 1) &&
+      sumOf(reports, 'statuses') >= (people - sumOf(reports, 'reconnects')) * statuses
     );
   });
   return {
@@ -132,6 +142,19 @@ async function measureNotices(crowd: Crowd, pid: number, seconds: number, people
     noticesSampleP99Ms: chat.sampleP99Ms,
     noticesNodeCpuPercent: chat.nodeCpuPercent,
   };
+}
+
+/** One person a second comes online, and all leave at the end. */
+async function comeAndGo(
+  { httpAddresses: nodes, trust }: RealCluster,
+  people: readonly Person[],
+): Promise<void> {
+  const clients: Client[] = [];
+  for (const { session } of people) {
+    clients.push(connect({ nodes, dialer: dialerFor(trust), session }));
+    await delay(1_000);
+  }
+  await Promise.all(clients.map((client) => client.close()));
 }
 
 async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, term: number) {
@@ -164,7 +187,10 @@ async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, t
   };
 }
 
-function sumOf(reports: readonly CrowdReport[], figure: 'frames' | 'bytes' | 'dials' | 'notices'): number {
+function sumOf(
+  reports: readonly CrowdReport[],
+  figure: Exclude<keyof CrowdReport, 'byNode' | 'latenciesMs'>,
+): number {
   return reports.reduce((sum, report) => sum + report[figure], 0);
 }
 

@@ -125,7 +125,7 @@ function* accountProposals(
     yield { numbering: null, actor: null, command: { kind: 'register', ...names, passwordHash } };
     const { id: account, credential } = accountOf(machine, at);
     for (let number = 0; number < groupsEach; number++) {
-      const name = number === 0 ? groupOf(at) : `other${number}-${at % Math.ceil(accounts / groupMembers)}`;
+      const name = number === 0 ? groupOf(at) : otherGroupOf(at, number, accounts);
       yield {
         numbering: null,
         actor: { account, session: null },
@@ -168,4 +168,10 @@ function nameOf(person: number): string {
 
 function groupOf(person: number): string {
   return `group${Math.floor(person / groupMembers)}`;
+}
+
+/** Each `number` mixes the people in another way, so that more groups bring more contacts. */
+function otherGroupOf(person: number, number: number, accounts: number): string {
+  const groups = Math.ceil(accounts / groupMembers);
+  return `other${number}-${(person + number * Math.floor(person / groups)) % groups}`;
 }
