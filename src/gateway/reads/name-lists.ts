@@ -50,8 +50,9 @@ export class ListPager {
   ): AsyncGenerator<ListPage, void, void> {
     let missing = limit;
     let page = nextPage(read(), after, missing);
-    if (page.hasMore && limit > pageItems && this.#turns.waiting >= maxWaitingLists)
-      throw new CodedError('BUSY');
+    // A search with few hits reads every page, whatever its limit.
+    const isLong = page.hasMore && (limit > pageItems || page.list.matches !== undefined);
+    if (isLong && this.#turns.waiting >= maxWaitingLists) throw new CodedError('BUSY');
     if (this.#spent + page.items.length < pageItems) this.#spent += page.items.length;
     else {
       await this.#nextTurn();

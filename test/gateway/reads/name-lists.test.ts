@@ -101,6 +101,15 @@ t.test('lists: short ones wait for a turn only when together they fill a page', 
   t.equal(turns, 1 + 42);
 });
 
+t.test(
+  'lists: behind a full queue, a search through many pages is refused even with a small limit',
+  async (t) => {
+    const pager = new ListPager({ waiting: maxWaitingLists, wait: async () => undefined });
+    await t.rejects(collect(read(many, '*x', { limit: 5 }, pager)), { code: 'BUSY' });
+    t.equal((await collect(read(many, 'p', { limit: 5 }, pager))).names.length, 5);
+  },
+);
+
 t.test('lists: a node answers long ones over every protocol, and other requests meanwhile', async (t) => {
   const { cluster, nodes, stop } = await startNodes(1);
   t.teardown(stop);
