@@ -12,6 +12,7 @@ import { type Actor, GROUP } from './actor.ts';
 import type { FaultKind } from './faults.ts';
 import type { Injector } from './injector.ts';
 import type { Plan } from './plan.ts';
+import { profiles } from './profiles.ts';
 import type { Records } from './records.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
 import type { Watch } from './watch.ts';
@@ -84,9 +85,9 @@ function readingOf(run: FinishedRun, user: Actor): PersonSessions {
 /** Every user reads every conversation again. */
 async function readEverything(run: FinishedRun): Promise<readonly Violation[]> {
   const { users, records, world } = run;
-  if (run.plan.profile === 'amendments') {
-    // Followers receive the last amendments without a request.
-    await world.run(world.nowMs + 1_000, () => false);
+  if (profiles[run.plan.profile].amends === true) {
+    // Followers receive the last amendments without a request; in a crowd after two rounds of 1 ms for each subscriber.
+    await world.run(world.nowMs + 1_000 + 2 * (run.plan.bystanders ?? 0), () => false);
     records.isQuiet = true;
   }
   let open = 0;

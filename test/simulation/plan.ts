@@ -2,6 +2,7 @@
 import { type Random, seededRandom } from '../../src/base/prng.ts';
 import type { CompactionSettings } from '../../src/replication/replica/compaction.ts';
 import type { EngineTimings } from '../../src/replication/replica/driver.ts';
+import { crowdSizes } from './bystanders.ts';
 import type { Fault, FaultKind, PlannedFault } from './faults.ts';
 import { type ProfileName, profiles } from './profiles.ts';
 
@@ -53,6 +54,8 @@ export interface Plan {
   readonly smallAppends?: boolean;
   /** Requests barriers right after entries are applied. Default in stored plans: false. */
   readonly requestsBarriers?: boolean;
+  /** Passive subscribers of each node. Default in stored plans: 0. */
+  readonly bystanders?: number;
   readonly faults: readonly PlannedFault[];
   readonly actions: readonly PlannedAction[];
 }
@@ -93,7 +96,9 @@ export function makePlan({ seed, seconds, profile, nodes }: PlanOptions): Plan {
   const [faults, actions] = [planFaults(chosen, random), planActions(chosen, random)];
   const habits = { keepsOutbox: random.below(2) === 0, slowUsers: random.below(2) === 0 };
   const [smallAppends, requestsBarriers] = [random.below(4) === 0, random.below(2) === 0];
-  return { ...chosen, faults, actions, ...habits, smallAppends, requestsBarriers };
+  const bystanders =
+    profiles[profile].isCrowded === true ? (crowdSizes[random.below(crowdSizes.length)] ?? 0) : 0;
+  return { ...chosen, faults, actions, ...habits, smallAppends, requestsBarriers, bystanders };
 }
 
 type Chosen = Omit<Plan, 'faults' | 'actions'>;

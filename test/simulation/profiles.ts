@@ -15,6 +15,7 @@ export const profileNames = [
   'sessions',
   'amendments',
   'files',
+  'crowd',
   'everything',
 ] as const;
 export type ProfileName = (typeof profileNames)[number];
@@ -34,6 +35,8 @@ export interface Profile {
   readonly marksRead?: true;
   /** Half of the actions are those of contenders, who log in all the time. */
   readonly areContendersBusy?: true;
+  /** Nodes have bystanders. */
+  readonly isCrowded?: true;
   /** Runs `MajorityWatch`. */
   readonly watchesMajority?: true;
 }
@@ -129,6 +132,8 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
   },
   amendments: { faults: all, pick: 0.5, everyMs: 3_500, amends: true, marksRead: true },
   files: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true },
+  /** Events are deferred or delivered in slices, and clients are patient. */
+  crowd: { faults: all, pick: 0.5, everyMs: 3_500, amends: true, marksRead: true, isCrowded: true },
   everything: { faults: all, pick: 0.5, everyMs: 3_500 },
 };
 

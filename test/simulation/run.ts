@@ -77,6 +77,7 @@ export class Run {
       compaction: plan.compaction,
       segmentBytes: plan.segmentBytes,
       bounds,
+      bystanders: plan.bystanders ?? 0,
       peers: this.#peers,
       clients,
       watch: this.watch,

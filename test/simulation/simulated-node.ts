@@ -24,6 +24,7 @@ import type { CompactionSettings } from '../../src/replication/replica/compactio
 import { type DataDirectory, openDataDirectory } from '../../src/replication/storage/data-directory.ts';
 import { withVersions } from '../../src/replication/transport/versioned-transport.ts';
 import type { StateStore } from '../../src/store/state-store.ts';
+import { addBystanders, CROWDED_TURN_MS, withBystanders } from './bystanders.ts';
 import type { ClientNetwork } from './client-network.ts';
 import { FileRoutes } from './file-routes.ts';
 import { Host } from './host.ts';
@@ -41,6 +42,7 @@ export interface NodeEnvironment {
   readonly compaction: CompactionSettings;
   readonly segmentBytes: number;
   readonly bounds: Partial<SessionBounds>;
+  readonly bystanders: number;
   readonly peers: PeerNetwork;
   readonly clients: ClientNetwork;
   readonly watch: Watch;
@@ -127,7 +129,7 @@ export class SimulatedNode {
     disk: Disk,
     context: NodeContext,
   ): Promise<void> {
-    const { config, clients, watch, wiring, random } = this.#environment;
+    const { config, bystanders, clients, watch, wiring, random } = this.#environment;
     const { clock } = context;
     const handle = this.#createEngine(directory, chat, disk, context);
     const engine = watch.engine(this.node, wiring.engine(handle.engine, context));
@@ -140,16 +142,17 @@ export class SimulatedNode {
       node: this.node,
       engine,
       bus: handle.bus,
-      view: chat,
+      view: withBystanders(chat, bystanders),
       store: directory.store,
       files,
       clock,
       random,
       logger: silentLogger,
-      turn: (action) => this.#defer(action),
+      turn: (action) => this.#defer(action, bystanders > 0 ? CROWDED_TURN_MS : 0),
       hasher: new InstantHasher(),
       secureBytes: (count) => Uint8Array.from({ length: count }, () => random.below(256)),
     });
+    addBystanders(edge, bystanders);
     this.#edge = edge;
     await handle.start();
     files.start();
@@ -202,8 +205,8 @@ export class SimulatedNode {
     return this.#handle;
   }
 
-  #defer(action: () => void): void {
-    this.host.world.after(0, 'timer', this.host, action);
+  #defer(action: () => void, delayMs = 0): void {
+    this.host.world.after(delayMs, 'timer', this.host, action);
   }
 
   /** Like `main` on SIGTERM: hands over leadership, disconnects clients, closes files. */

@@ -27,6 +27,7 @@ export const firstSeeds: Readonly<Record<string, number>> = {
   'outbox-skips': 1,
   'delivered-ahead': 45,
   'revision-behind': 1,
+  'deferred-overtaken': 2,
   'reused-request-numbers': 1,
   'cursor-ahead': 35,
   'welcome-before-login': 6,

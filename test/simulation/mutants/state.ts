@@ -4,6 +4,8 @@ import type { StoredRows } from '../../../src/base/changes.ts';
 import { decodeProposal, encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import type { ChatEvent, Result } from '../../../src/chat/vocabulary/types.ts';
 import { Cursors } from '../../../src/delivery/cursors.ts';
+import { DeferredEvents } from '../../../src/delivery/deferred-events.ts';
+import { Hub } from '../../../src/delivery/hub.ts';
 import type { CommittedCommand, StateMachine } from '../../../src/replication/ports/state-machine.ts';
 import { Proposals } from '../../../src/replication/requests/proposals.ts';
 import { engineWith } from '../engine-with.ts';
@@ -224,6 +226,27 @@ const revisionBehind: Mutant = {
   }),
 };
 
+const deferredOvertaken: Mutant = {
+  name: 'deferred-overtaken',
+  description: 'a reader gets deferred events only in a round, so later messages pass them',
+  profile: 'crowd',
+  wiring: unchangedWiring,
+  patch: () =>
+    replaceMethod(
+      Hub.prototype,
+      'publish',
+      (publish) =>
+        function (this: Hub, applied) {
+          const undo = replaceMethod(DeferredEvents.prototype, 'deliverTo', () => () => false);
+          try {
+            publish.call(this, applied);
+          } finally {
+            undo();
+          }
+        },
+    ),
+};
+
 export const stateMutants: readonly Mutant[] = [
   staleRead,
   readWithoutQuorum,
@@ -237,4 +260,5 @@ export const stateMutants: readonly Mutant[] = [
   outboxSkips,
   deliveredAhead,
   revisionBehind,
+  deferredOvertaken,
 ];
