@@ -27,6 +27,8 @@ import { ThreadReader } from './thread-reader.ts';
 const resultMs = 8_000;
 /** Poll interval for unanswered requests after a failover. */
 const pollMs = 20;
+/** Until people and presence are requested again after a failure. */
+const retryMs = 10_000;
 /** For each connection of a crowded node. Lists are loaded again after `pause`, within `spread`. */
 const perConnectionMs = { pause: 1, spread: 4 };
 
@@ -59,6 +61,7 @@ export class ChatSession {
   readonly #failover: FailoverMonitor;
   readonly #refresher: ListRefresher;
   #reload: Timer | null = null;
+  #retry: Timer | null = null;
   #isClosed = false;
 
   /** `session` null: starts a new one, which is not logged in. */
@@ -121,13 +124,20 @@ export class ChatSession {
     this.#reload?.cancel();
     this.#reload = null;
     await Promise.all([
-      this.people.reload().then(() => this.presence.watch()),
+      this.#loadPeople(),
       this.reader.list(),
       this.groups.list(),
       this.threads.list(),
       this.details.reload(),
     ]);
     await Promise.all([this.#ownership.start(user), this.organizer.countUnreadInLobby()]);
+  }
+
+  async #loadPeople(): Promise<void> {
+    const isLoaded = (await this.people.reload()) && (await this.presence.watch());
+    this.#retry?.cancel();
+    if (!isLoaded && !this.#isClosed)
+      this.#retry = this.#ports.clock.after(retryMs, () => void this.#loadPeople());
   }
 
   async #receive(arrived: NewMessage): Promise<void> {
@@ -143,6 +153,7 @@ export class ChatSession {
     this.sender.stop();
     this.#refresher.stop();
     this.#reload?.cancel();
+    this.#retry?.cancel();
     this.presence.stop();
     this.details.stop();
     void this.client.close();

@@ -32,7 +32,7 @@ export class DirectoryLoader {
   /** For each running request, the people whom events have changed since it began. */
   readonly #changedDuring = new Set<Set<string>>();
   #typed = '';
-  #listing = Promise.resolve();
+  #listing = Promise.resolve(true);
 
   constructor(client: DirectoryClient, store: Store<AppState>) {
     this.#client = client;
@@ -40,13 +40,13 @@ export class DirectoryLoader {
     client.onEvent((event) => this.#received(event));
   }
 
-  /** Call on every connection, since events may have been missed. Afterwards the state says whether the team is large. */
-  reload(): Promise<void> {
+  /** Call on every connection, since events may have been missed. True if the state then says whether the team is large. */
+  reload(): Promise<boolean> {
     const { isLargeTeam, people } = this.#store.state;
     this.#lookups.clear();
     // With a new map the views render again, and look up whom they show.
     if (isLargeTeam) this.#store.set({ people: new Map(people) });
-    else this.#listing = this.#list();
+    this.#listing = isLargeTeam ? Promise.resolve(true) : this.#list();
     return this.#listing;
   }
 
@@ -87,12 +87,14 @@ export class DirectoryLoader {
     for (const name of unknown) void this.lookUp(name);
   }
 
-  async #list(): Promise<void> {
+  async #list(): Promise<boolean> {
     let outcome = await this.#load({ maxAccounts: smallTeamPeople });
     if (isUnsupported(outcome)) outcome = await this.#load({ limit: smallTeamPeople + 1 });
-    if (outcome.kind !== 'receipt') return;
+    // A node that lists no people at all is taken for that of a small team.
+    if (outcome.kind !== 'receipt') return isUnsupported(outcome);
     const { people } = outcome.value;
     this.#store.set({ isLargeTeam: people.length === 0 || people.length > smallTeamPeople });
+    return true;
   }
 
   async #loadQueued(): Promise<void> {

@@ -49,8 +49,9 @@ export class Notifier {
       this.#people.lookUp(me),
     ]).then(() => undefined);
     await this.#lastLookup;
-    const { people, me: stillMe } = this.#store.state;
-    if (stillMe !== me) return;
+    // The user may have logged out meanwhile.
+    if (this.#store.state.me !== me) return;
+    const { people } = this.#store.state;
     const sender = message.via ?? displayNameOf(people, message.from);
     const text = (): string => message.file?.name ?? plainText(message.text);
     if (openId === conversation.id) this.#store.set({ announced: `${sender}: ${text()}` });

@@ -6,6 +6,7 @@ import type { ClientEvent } from '../../client/types.ts';
 import type { AppState } from '../model/app-state.ts';
 import { addTyping, applyPresence, removeTyping } from '../model/presence.ts';
 import type { Store } from './store.ts';
+import { isUnsupported } from './unsupported.ts';
 
 /** How long a typing notice is shown. */
 const typingMs = 5_000;
@@ -20,7 +21,7 @@ export class Presence {
   readonly #clock: Clock;
   readonly #timers = new Map<string, Timer>();
   readonly #unsubscribe: () => void;
-  /** Another conversation brings other contacts. Null while everybody is watched. */
+  /** Another conversation brings other contacts. Null unless contacts are watched. */
   #watchedConversations: number | null = null;
   #noticeSentMs = Number.NEGATIVE_INFINITY;
 
@@ -34,17 +35,22 @@ export class Presence {
     client.onEvent((event) => this.#received(event));
   }
 
-  /** Call once the state says whether the team is large. */
-  async watch(): Promise<void> {
+  /** Call once the state says whether the team is large. False if the request failed. */
+  async watch(): Promise<boolean> {
     const { isLargeTeam, conversations } = this.#store.state;
     if (isLargeTeam) {
+      const watched = this.#watchedConversations;
       // The client repeats the request on each new connection.
-      if (this.#watchedConversations === conversations.size) return;
+      if (watched === conversations.size) return true;
       this.#watchedConversations = conversations.size;
-      if ((await this.#client.ask({ op: 'watch', contacts: true })).kind === 'receipt') return;
+      const outcome = await this.#client.ask({ op: 'watch', contacts: true });
+      if (outcome.kind === 'receipt') return true;
+      this.#watchedConversations = watched;
+      // Watching everybody is for older nodes only: it would add to the load of one that is too busy to answer.
+      if (!isUnsupported(outcome)) return false;
     }
     this.#watchedConversations = null;
-    await this.#client.watch();
+    return (await this.#client.watch()).kind === 'receipt';
   }
 
   stop(): void {

@@ -21,7 +21,7 @@ function pageOf(accounts: number) {
     asked.push(request);
     const { user, users = user, pattern = '', match = pattern, limit, maxAccounts = names.length } = request;
     if (node.isDown) return { kind: 'rejection', code: 'UNAVAILABLE' };
-    if (node.isOld && ['users', 'match', 'maxAccounts'].some((key) => key in request))
+    if (node.isOld && ['users', 'match', 'maxAccounts', 'contacts'].some((key) => key in request))
       return { kind: 'rejection', code: 'BAD_REQUEST' };
     const people = (users?.split(' ').filter((name) => names.includes(name)) ?? names)
       .filter((name) => names.length <= maxAccounts && name.startsWith(match))
@@ -143,4 +143,18 @@ t.test('presence: a page of a large team watches contacts, and asks once', async
   await presence.watch();
   await presence.watch();
   t.same(asked, [{ op: 'watch', contacts: true }]);
+});
+
+t.test('presence: a page watches everybody on an older node, but not because its node is busy', async (t) => {
+  const { loader, presence, node, asked } = pageOf(2 * smallTeamPeople);
+  node.isDown = true;
+  t.notOk(await loader.reload(), 'the size of the team is unknown');
+  node.isDown = false;
+  t.ok(await loader.reload());
+  node.isDown = true;
+  t.notOk(await presence.watch());
+  Object.assign(node, { isDown: false, isOld: true });
+  t.ok(await presence.watch());
+  const contacts = { op: 'watch', contacts: true };
+  t.same(asked.slice(2), [contacts, contacts, { op: 'watch' }]);
 });
