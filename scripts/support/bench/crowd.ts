@@ -44,6 +44,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
   const count = Math.ceil(plan.people / groupMembers) * groupMembers;
   // Each page begins with about 50 unread messages.
   const history = { messages: plan.browsers ? count : 0, messageBytes: plan.bytes };
+  // The people of the last group only come and go.
   const people = await populate(cluster, {
     accounts: count + groupMembers,
     sessions: count + groupMembers,
