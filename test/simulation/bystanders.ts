@@ -6,7 +6,7 @@ import type { ChatView } from '../../src/chat/vocabulary/view.ts';
 import { crowdReaders } from '../../src/delivery/deferred-events.ts';
 import type { Edge } from '../../src/gateway/edge.ts';
 
-/** The users take a node across each threshold as they come and go, or it stays above. */
+/** At each threshold, and just below it, so that a node crosses it as users connect and leave. */
 export const crowdSizes = [
   crowdReaders.notices - 2,
   crowdReaders.notices,

@@ -86,7 +86,7 @@ export const peopleReads = {
           description: 'The beginning of a word in the user name or display name. Ignores case and accents.',
         }),
       ),
-      /** Lists nobody if there are more accounts. A count in the answer would keep clients from joining its parts. */
+      /** Lists nobody if there are more accounts. The answer cannot carry a count: `joinLists` accepts a single key. */
       maxAccounts: Type.Optional(positive),
       ...namePage,
       ...staleness,

@@ -40,7 +40,7 @@ export class DirectoryLoader {
     client.onEvent((event) => this.#received(event));
   }
 
-  /** Call on every connection, since events may have been missed. True if the state then says whether the team is large. */
+  /** Call on every connection, since events may have been missed. Sets `isLargeTeam`; false if the request failed. */
   reload(): Promise<boolean> {
     const { isLargeTeam, people } = this.#store.state;
     this.#lookups.clear();
@@ -90,7 +90,7 @@ export class DirectoryLoader {
   async #list(): Promise<boolean> {
     let outcome = await this.#load({ maxAccounts: smallTeamPeople });
     if (isUnsupported(outcome)) outcome = await this.#load({ limit: smallTeamPeople + 1 });
-    // A node that lists no people at all is taken for that of a small team.
+    // A node without the `people` request cannot tell the size: assume a small team.
     if (outcome.kind !== 'receipt') return isUnsupported(outcome);
     const { people } = outcome.value;
     this.#store.set({ isLargeTeam: people.length === 0 || people.length > smallTeamPeople });

@@ -35,7 +35,7 @@ export class Presence {
     client.onEvent((event) => this.#received(event));
   }
 
-  /** Call once the state says whether the team is large. False if the request failed. */
+  /** Call after `isLargeTeam` is set. False if the request failed. */
   async watch(): Promise<boolean> {
     const { isLargeTeam, conversations } = this.#store.state;
     if (isLargeTeam) {
