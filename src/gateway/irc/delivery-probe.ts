@@ -28,6 +28,9 @@ export class DeliveryProbe {
   #written = 0;
   #sent = 0;
   #confirmed = 0;
+  #authored = 0;
+  /** The client lacks a message of its own account, which `#authored` must not pass. */
+  #lacksOwn = false;
   #answeredMs = Number.NEGATIVE_INFINITY;
   #leaseEndMs = Number.NEGATIVE_INFINITY;
   #ping: { readonly index: number; readonly sentMs: number } | null = null;
@@ -54,6 +57,14 @@ export class DeliveryProbe {
     this.#schedule();
   }
 
+  /** Takes the messages of the client's account that follow all that was written, in log order. `isKnown`: the client sent it, and awaits no echo. */
+  withheld(index: number, isKnown: boolean): void {
+    this.#lacksOwn ||= !isKnown;
+    if (this.#lacksOwn) return;
+    this.#authored = index;
+    this.#storeAuthored();
+  }
+
   /** Takes the parameters of a PONG. Returns whether it was awaited. */
   answered(tokens: readonly string[]): boolean {
     const { clock, devices } = this.#network;
@@ -62,6 +73,7 @@ export class DeliveryProbe {
     this.#ping = null;
     this.#confirmed = ping.index;
     devices.advance(this.#device, ping.index);
+    this.#storeAuthored();
     this.#answeredMs = clock.monotonicMs();
     this.#renew(ping.sentMs);
     this.#onConfirmed?.();
@@ -90,6 +102,11 @@ export class DeliveryProbe {
     this.#isClosed = true;
     this.#timer?.cancel();
     this.#onConfirmed?.();
+  }
+
+  #storeAuthored(): void {
+    if (this.#authored > 0 && this.#confirmed === this.#written)
+      this.#network.devices.advanceAuthored(this.#device, this.#authored);
   }
 
   get #hasLease(): boolean {

@@ -4,6 +4,9 @@ import type { ChatView } from '../../chat/vocabulary/view.ts';
 import { Coalescer } from '../../delivery/coalescer.ts';
 import type { ProposeOwn } from '../requests/replies.ts';
 
+/** How long a stopping node waits for the commit of the last cursors. */
+export const commitMs = 1_000;
+
 export interface Device {
   readonly account: AccountId;
   readonly device: string;
@@ -60,11 +63,24 @@ export class DeviceCursors extends Coalescer<DeviceCursor> {
   presume(cursor: DeviceCursor): void {
     if (cursor.index > (this.of(cursor) ?? 0)) this.advance(presumedName(cursor), cursor.index);
   }
+
+  /** The log index up to which the device has the messages of its own account, since it wrote the last ones itself; 0 if none. */
+  authored(device: Device): number {
+    return this.of(authoredName(device)) ?? 0;
+  }
+
+  advanceAuthored(device: Device, index: number): void {
+    this.advance(authoredName(device), index);
+  }
 }
 
-/** The second cursor is stored as another device. No login has this name, since its device follows the last `@`. */
+/** Further cursors are stored as other devices. No login has their names, since its device follows the last `@`. */
 function presumedName({ account, device }: Device): Device {
   return { account, device: `@${device}` };
+}
+
+function authoredName({ account, device }: Device): Device {
+  return { account, device: `${device}@` };
 }
 
 export function deviceKey({ account, device }: Device): string {

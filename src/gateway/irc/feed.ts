@@ -13,6 +13,7 @@ import { entryOf } from '../reads/entries.ts';
 import type { Channels } from './channels.ts';
 import type { Client } from './client.ts';
 import type { DeliveryProbe } from './delivery-probe.ts';
+import { commitMs } from './device-cursors.ts';
 import { amendmentLines, messageLines } from './message-lines.ts';
 import { PendingEdits } from './pending-edits.ts';
 
@@ -33,6 +34,9 @@ export class Feed implements Sink {
   #subscription: Subscription | null = null;
   /** Messages up to this log index are replayed. */
   #replayEnd = 0;
+  /** The client has its account's messages up to this log index. */
+  #authored = 0;
+  #isMuted = false;
   /** Log index of the last event. */
   #written = 0;
   /** Revisions of messages that were read from the store with their edits applied, by msgid. */
@@ -59,10 +63,11 @@ export class Feed implements Sink {
     return this.#client.output.transport.lags;
   }
 
-  /** Delivers what follows the log index `after`. */
-  start(after: number, session: string, hints: Hints): void {
+  /** Delivers what follows the log index `after`, without the account's own messages up to `authored`. */
+  start({ after, authored }: { after: number; authored: number }, session: string, hints: Hints): void {
     const { delivery } = this.#client.network;
     this.#replayEnd = delivery.hub.index;
+    this.#authored = Math.min(authored, this.#replayEnd);
     this.#replay = new Promise((resolve) => {
       this.#onCaughtUp = resolve;
     });
@@ -89,6 +94,13 @@ export class Feed implements Sink {
     this.#onCaughtUp?.();
   }
 
+  /** For a node that stops: leaves further events to the client's next node, but notes which of them the client writes itself. */
+  mute(): void {
+    this.#isMuted = true;
+    this.#edits.flush();
+    this.#onCaughtUp?.();
+  }
+
   /**
    * Runs a request whose event is the response to the running command. Only the receipt tells that event from those of the account's other
    * connections, so they wait for it.
@@ -107,6 +119,8 @@ export class Feed implements Sink {
       this.#client.output.transport.write('', () => this.#subscription?.outbox.taken(bytes));
       this.#acknowledgeUpTo(this.#subscription?.outbox.position ?? Number.POSITIVE_INFINITY);
     }
+    // The connection may close after this command.
+    if (this.#isMuted) await this.#client.network.devices.flushWithin(commitMs);
   }
 
   push(push: Push): number {
@@ -118,6 +132,7 @@ export class Feed implements Sink {
   }
 
   amended(push: AmendmentPush): number {
+    if (this.#isMuted) return 0;
     const { conversation, sequence, revision, by } = push.entry;
     const isShown = revision <= (this.#shownRevisions.get(formatMsgid(conversation, sequence)) ?? 0);
     if (push.change.kind === 'text' && !isShown) this.#edits.add(push);
@@ -150,6 +165,11 @@ export class Feed implements Sink {
   }
 
   #write(event: Event, text: string, windowBytes: number): void {
+    if (this.#isMuted) {
+      this.#withhold(event);
+      this.#subscription?.outbox.taken(windowBytes);
+      return;
+    }
     const { output, network } = this.#client;
     const index = indexOf(event);
     this.#acknowledgeUpTo(index - 1);
@@ -167,6 +187,13 @@ export class Feed implements Sink {
     });
     this.#written = index;
     this.#reportProgress();
+  }
+
+  #withhold(event: Event): void {
+    if (event.kind !== 'message' || event.message.from !== this.#account.id) return;
+    const { index, from, to } = event.message;
+    const awaitsEcho = this.#client.output.has('echo-message') || to === from;
+    this.#probe?.withheld(index, this.#echoes.has(index) && !awaitsEcho);
   }
 
   /** The device's cursor stays before an edit that waits, so that the next connection gets it. */
@@ -220,6 +247,8 @@ export class Feed implements Sink {
     const { message, fromName, toName, state } = event;
     const target = message.to === null ? this.#channels.targetOf(message.conversation) : toName;
     if (target === null || state.deleted === true) return [];
+    if (message.from === this.#account.id && message.index <= this.#authored && state.editedMs === undefined)
+      return [];
     return messageLines(
       network,
       output,

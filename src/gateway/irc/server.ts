@@ -9,7 +9,7 @@ import type { LineConnection, LineSession } from '../lines/line-connection.ts';
 import { awayLine } from './channel-lines.ts';
 import { DeliveryLeases } from './delivery-leases.ts';
 import { answerMs } from './delivery-probe.ts';
-import { DeviceCursors } from './device-cursors.ts';
+import { commitMs, DeviceCursors } from './device-cursors.ts';
 import { Directory } from './directory.ts';
 import type { Network } from './network.ts';
 import { OutageDetector } from './outage-detector.ts';
@@ -23,9 +23,6 @@ export interface IrcServerOptions
   readonly engine: Pick<Engine<unknown, ChatEvent>, 'onApplied' | 'onLeader'>;
   readonly bus: Pick<PeerBus, 'onPeer'>;
 }
-
-/** How long a stopping node waits for the commit of the last cursors. */
-const commitMs = 1_000;
 
 /** The IRC connections of one node. Tells them what concerns people and the cluster; conversations reach them through their feeds. */
 export class IrcServer {
@@ -79,7 +76,7 @@ export class IrcServer {
     const { clock, devices } = this.#network;
     const confirmations = this.#users().flatMap(({ feed, probe }) => {
       if (probe === null) return [];
-      feed.stop();
+      feed.mute();
       return probe.confirm();
     });
     await atMost(clock, answerMs, Promise.all(confirmations));

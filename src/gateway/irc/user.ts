@@ -89,7 +89,11 @@ export class User {
         ),
       );
     }
-    this.feed.start(after, this.requests.session, this.#hints());
+    this.feed.start(
+      { after, authored: network.devices.authored(this.#device) },
+      this.requests.session,
+      this.#hints(),
+    );
     const typing = (notice: TypingNotice): void => this.#showTyping(notice);
     this.#ends.push(
       network.delivery.watchers.watch({ account: account.id, typing, presence: () => undefined }),

@@ -1,6 +1,12 @@
 /** Replay, device cursors, retries, and clients that do not keep up. */
 import t, { type Test } from 'tap';
-import { firstPingMs, leaseMs, pingPauseMs, postponeMs } from '../../../src/gateway/irc/delivery-probe.ts';
+import {
+  answerMs,
+  firstPingMs,
+  leaseMs,
+  pingPauseMs,
+  postponeMs,
+} from '../../../src/gateway/irc/delivery-probe.ts';
 import { replayMessages } from '../../../src/gateway/irc/history.ts';
 import { outageMs } from '../../../src/gateway/irc/outage-detector.ts';
 import { editDelayMs } from '../../../src/gateway/irc/pending-edits.ts';
@@ -128,6 +134,40 @@ t.test('irc: a stopping node stores what its clients have', async (t) => {
   await stopped;
   await bob.ask('PRIVMSG #team :after');
   t.strictSame(await replayOf(irc, 'ann'), ['after']);
+});
+
+for (const [what, capabilities, other, answers, expected] of [
+  ['is not replayed to it', '', 'bob', true, ['other']],
+  ['is replayed if it awaits the echo', 'echo-message', 'bob', true, ['one', 'other', 'two']],
+  ['hides no message of another device', '', 'ann@phone', true, ['other', 'two']],
+  ['hides nothing unconfirmed', '', 'ann@phone', false, ['before', 'one', 'other', 'two']],
+] as const) {
+  t.test(`irc: what a client writes while its node stops ${what}`, async (t) => {
+    const irc = await startIrc(t);
+    const [ann, writer] = [await irc.member('ann', capabilities), await irc.member(other, '', 2)];
+    await writer.ask('PRIVMSG #team :before');
+    const stopped = irc.node().gateway.stop();
+    const ping = (await ann.until(/^PING/)).at(-1) ?? '';
+    await ann.ask('PRIVMSG #team :one');
+    await writer.ask('PRIVMSG #team :other');
+    t.strictSame(textsOf(await ann.ask('PRIVMSG #team :two')), []);
+    if (answers) ann.lines.send(ping.replace('PING', 'PONG'));
+    else await irc.clock.advance(answerMs);
+    await stopped;
+    t.strictSame(await replayOf(irc, 'ann'), expected);
+  });
+}
+
+t.test('irc: what a client writes after its last confirmation is not replayed to it', async (t) => {
+  const irc = await startIrc(t);
+  const [ann, slow] = [await irc.member('ann'), await irc.member('bob')];
+  await ann.ask('PRIVMSG #team :before');
+  const stopped = irc.node().gateway.stop();
+  await pong(ann);
+  await ann.ask('PRIVMSG #team :late');
+  await pong(slow);
+  await stopped;
+  t.strictSame([await replayOf(irc, 'ann'), await replayOf(irc, 'bob')], [[], ['late']]);
 });
 
 t.test('irc: PINGs leave a flood protection time to send what is typed', async (t) => {
