@@ -1,5 +1,6 @@
 /** Keeps the client's session: follows its login, resumes it on each new connection, and replaces it when it ends. */
 import type { Clock } from '../base/clock.ts';
+import { errorTable } from '../base/errors.ts';
 import type { Welcome } from '../protocol/native.ts';
 import type { ClientRequest } from '../protocol/operations.ts';
 import type { Reply } from '../protocol/requests.ts';
@@ -9,6 +10,7 @@ import type { Secrets } from './ports.ts';
 import type { RequestQueue } from './request-queue.ts';
 import { newSession } from './session.ts';
 import type { Status } from './status.ts';
+import { timings } from './timings.ts';
 import type { ClientOptions, Session } from './types.ts';
 
 export interface SessionHost {
@@ -40,6 +42,8 @@ export class SessionKeeper {
   #logins = 0;
   /** Each new connection must subscribe to presence again. */
   #watch: ClientRequest | null = null;
+  /** May be unanswered. */
+  #latestWatch: ClientRequest | null = null;
   #watchAtMs: number | null = null;
   #isReplacing = false;
 
@@ -65,8 +69,11 @@ export class SessionKeeper {
   }
 
   /** Call it for every request, also those of this class: any `watch` cancels the postponed one. */
-  requested({ op }: ClientRequest): void {
-    if (op === 'watch') this.#watchAtMs = null;
+  requested(request: ClientRequest): void {
+    if (request.op !== 'watch') return;
+    this.#latestWatch = request;
+    this.#watchAtMs = null;
+    if (request.on === false) this.#watch = null;
   }
 
   work(nowMs: number): void {
@@ -77,7 +84,11 @@ export class SessionKeeper {
 
   /** Call it before the program learns the outcome. */
   answered(request: ClientRequest, reply: Reply): void {
-    if (reply.kind !== 'receipt') return;
+    if (reply.kind !== 'receipt') {
+      if (request === this.#latestWatch && (reply.kind === 'unknown' || errorTable[reply.code]?.retry))
+        this.#watchAgain(timings.watchRetryMs);
+      return;
+    }
     if (reply.value.op === 'login') {
       this.#user = reply.value.user;
       this.#logins += 1;
@@ -109,9 +120,7 @@ export class SessionKeeper {
     if (welcome.user !== null) {
       this.#user = welcome.user;
       inbox.deliveryBegins();
-      const nowMs = clock.monotonicMs();
-      this.#watchAtMs = this.#watch === null ? null : nowMs + this.#host.watchDelayMs();
-      this.work(nowMs);
+      this.#watchAgain(0);
       this.#host.status({ kind: 'resumed', node: welcome.node, user: welcome.user });
       acknowledger.resumed();
     } else if (this.#token !== null) {
@@ -124,6 +133,12 @@ export class SessionKeeper {
     const wasLoggedIn = this.#user !== null;
     this.#replace();
     if (wasLoggedIn) this.#host.status({ kind: 'session-lost', reason });
+  }
+
+  #watchAgain(pauseMs: number): void {
+    const nowMs = this.#host.clock.monotonicMs();
+    this.#watchAtMs = this.#watch === null ? null : nowMs + pauseMs + this.#host.watchDelayMs();
+    this.work(nowMs);
   }
 
   /** Logs in with the access token before any other request is sent. */

@@ -31,6 +31,8 @@ export const timings = {
   drainMs: 50,
   standbyMs: { min: 50, spread: 50 },
   standbyRetryMs: 1_000,
+  /** After a subscription to presence has timed out. */
+  watchRetryMs: 1_000,
   /** A connection that ends sooner counts as a failed attempt. */
   shortConnectionMs: 1_000,
   /** How long to avoid a node that is shutting down or full. */

@@ -624,6 +624,28 @@ for (const [what, connections, ends, early, late] of [
   });
 }
 
+for (const [what, code, ends, expected] of [
+  ['is repeated until a busy node accepts it', 'BUSY', false, 1],
+  ['is not repeated after a final refusal', 'BAD_REQUEST', false, 0],
+  ['is not repeated after the program has ended it', 'BUSY', true, 0],
+] as const) {
+  t.test(`client: after a failover, the subscription to presence ${what}`, async (t) => {
+    const { clock, cluster, client } = await loggedIn();
+    void client.watch();
+    await clock.advance(100);
+    cluster.refusedReads.set('watch', code);
+    cluster.kill(1);
+    cluster.setLeader(2);
+    await clock.advance(2_000);
+    if (ends) void client.ask({ op: 'watch', on: false });
+    await clock.advance(30_000);
+    cluster.refusedReads.clear();
+    cluster.heard.length = 0;
+    await clock.advance(30_000);
+    t.equal(cluster.heard.filter(({ request }) => request.op === 'watch').length, expected);
+  });
+}
+
 t.test('client: a login that succeeds while the client moves to another node remains valid', async (t) => {
   const { clock, cluster, client, kinds } = world();
   cluster.accounts.set('ann', 'pw').set('bob', 'pw');

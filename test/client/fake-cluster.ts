@@ -73,6 +73,8 @@ export class FakeCluster implements Dialer {
   commitMs = 0;
   /** Answers the next numbered requests with these instead of executing them. */
   readonly refusals: (ErrorCode | 'unknown')[] = [];
+  /** Kind of read → the code with which it is refused. */
+  readonly refusedReads = new Map<string, ErrorCode>();
   /** Longer lists are split into several replies. */
   entriesPerReply = 1_000;
   /** Number of split lists whose last reply is lost. */
@@ -428,6 +430,8 @@ export class FakeCluster implements Dialer {
 
   #read(connection: Connection, request: QueryRequest): object {
     const user = this.#userOf(connection);
+    const refused = this.refusedReads.get(request.op);
+    if (refused !== undefined) return refusal(refused);
     if (request.op === 'history') {
       if (user === null) return refusal('AUTH_REQUIRED');
       // `with` is a conversation id or the name of the other user.

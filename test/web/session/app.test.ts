@@ -334,6 +334,21 @@ for (const [connections, atOnce] of [
   );
 }
 
+for (const op of ['people', 'watch']) {
+  t.test(`app: follows presence once a node is no longer too busy for \`${op}\``, async (t) => {
+    const browser = new Browser();
+    const { cluster, clock } = browser;
+    // As a node without a directory of people answers.
+    cluster.refusedReads.set('people', 'BAD_REQUEST').set(op, 'BUSY');
+    await browser.loggedIn();
+    await clock.advance(40_000);
+    cluster.refusedReads.set('people', 'BAD_REQUEST').delete('watch');
+    cluster.heard.length = 0;
+    await clock.advance(60_000);
+    t.equal(cluster.heard.filter(({ request }) => request.op === 'watch').length, 1);
+  });
+}
+
 function endSessions(cluster: FakeCluster, except: string): void {
   for (const [id, session] of cluster.sessions) if (id !== except) session.ended = true;
 }
