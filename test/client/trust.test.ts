@@ -4,11 +4,9 @@ import { readFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import t, { type Test } from 'tap';
-import { silentLogger } from '../../src/base/logger.ts';
-import { systemClock } from '../../src/base/system-clock.ts';
 import { type ConnectOptions, connect, type Status } from '../../src/client/index.ts';
 import { dialerFor } from '../../src/client/ws-dialer.ts';
-import { TransportSecurity } from '../../src/tls/transport-security.ts';
+import type { TransportSecurity } from '../../src/tls/transport-security.ts';
 import { trustAuthorities, trustKeys } from '../../src/tls/trust.ts';
 import { startNodes, type TestNode } from '../harness/gateway.ts';
 import { type TestKeys, testKeys } from '../harness/keys.ts';
@@ -22,19 +20,9 @@ interface Stage {
 }
 
 async function start(t: Test, keys: TestKeys): Promise<Stage> {
-  const { config, configPath } = keys;
-  const security = await TransportSecurity.load({
-    config,
-    configPath,
-    node: 1,
-    clock: systemClock,
-    logger: silentLogger,
-  });
+  const security = await keys.securityOf(1);
   const { nodes, stop } = await startNodes(2, { plainText: [] }, { security });
-  t.teardown(async () => {
-    security.stop();
-    await stop();
-  });
+  t.teardown(stop);
   const pem = (name: string): Promise<string> => readFile(join(keys.directory, name), 'utf8');
   return { nodes, keys, security, pem };
 }

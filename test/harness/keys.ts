@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Test } from 'tap';
 import { type ClusterConfig, parseConfig } from '../../src/base/config.ts';
+import { silentLogger } from '../../src/base/logger.ts';
+import { systemClock } from '../../src/base/system-clock.ts';
 import { type KeyOptions, makeKeys } from '../../src/tls/key-maker.ts';
+import { TransportSecurity } from '../../src/tls/transport-security.ts';
 
 export interface TestKeys {
   readonly root: string;
@@ -13,6 +16,8 @@ export interface TestKeys {
   readonly configPath: string;
   /** Creates them again, or others. */
   make(more: Partial<KeyOptions>): Promise<void>;
+  /** What a node loads of them; stops with the test. */
+  securityOf(node: number): Promise<TransportSecurity>;
 }
 
 export async function testKeys(
@@ -45,5 +50,17 @@ export async function testKeys(
     await makeKeys({ ...usual, ...order, ...changed });
   };
   await make({});
-  return { root, directory, config: parseConfig(text), configPath, make };
+  const config = parseConfig(text);
+  const securityOf = async (node: number): Promise<TransportSecurity> => {
+    const security = await TransportSecurity.load({
+      config,
+      configPath,
+      node,
+      clock: systemClock,
+      logger: silentLogger,
+    });
+    t.teardown(() => security.stop());
+    return security;
+  };
+  return { root, directory, config, configPath, make, securityOf };
 }

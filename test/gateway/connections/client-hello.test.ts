@@ -5,14 +5,12 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import t, { type Test } from 'tap';
-import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { awaitClientHello } from '../../../src/gateway/connections/client-hello.ts';
 import { Counters } from '../../../src/gateway/connections/counters.ts';
 import { ProxyHeaders } from '../../../src/gateway/connections/proxy-protocol.ts';
 import { createLineServer } from '../../../src/gateway/connections/secure-server.ts';
 import { TrustedProxies } from '../../../src/gateway/connections/trusted-proxies.ts';
-import { TransportSecurity } from '../../../src/tls/transport-security.ts';
 import { testKeys } from '../../harness/keys.ts';
 
 const host = '127.0.0.1';
@@ -24,10 +22,8 @@ async function listen(t: Test, server: ReturnType<typeof createServer>): Promise
 }
 
 async function startEcho(t: Test) {
-  const { config, configPath, directory } = await testKeys(t, { ids: [1] });
-  const options = { config, configPath, node: 1, clock: systemClock, logger: silentLogger };
-  const security = await TransportSecurity.load(options);
-  t.teardown(() => security.stop());
+  const { securityOf, directory } = await testKeys(t, { ids: [1] });
+  const security = await securityOf(1);
   const counters = new Counters();
   const headers = new ProxyHeaders(systemClock, new TrustedProxies([]));
   const server = createLineServer(security.server, counters, headers, (socket) => socket.pipe(socket));

@@ -7,9 +7,7 @@ import { join } from 'node:path';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import t, { type Test } from 'tap';
 import { WebSocket } from 'ws';
-import { silentLogger } from '../../../src/base/logger.ts';
-import { systemClock } from '../../../src/base/system-clock.ts';
-import { TransportSecurity } from '../../../src/tls/transport-security.ts';
+import type { TransportSecurity } from '../../../src/tls/transport-security.ts';
 import { startNodes, type TestNode } from '../../harness/gateway.ts';
 import { type TestKeys, testKeys } from '../../harness/keys.ts';
 
@@ -22,19 +20,9 @@ interface Stage {
 
 async function start(t: Test, plainText: readonly ('chat' | 'http')[] = []): Promise<Stage> {
   const keys = await testKeys(t, { ids: [1] });
-  const { config, configPath } = keys;
-  const security = await TransportSecurity.load({
-    config,
-    configPath,
-    node: 1,
-    clock: systemClock,
-    logger: silentLogger,
-  });
+  const security = await keys.securityOf(1);
   const { nodes, stop } = await startNodes(1, { plainText: [...plainText] }, { security });
-  t.teardown(async () => {
-    security.stop();
-    await stop();
-  });
+  t.teardown(stop);
   const [node] = nodes;
   if (node === undefined) throw new Error('no node');
   return { node, keys, security, ca: await readFile(join(keys.directory, 'ca.pem'), 'utf8') };

@@ -4,27 +4,17 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import t from 'tap';
-import { silentLogger } from '../../../src/base/logger.ts';
 import { seededRandom } from '../../../src/base/prng.ts';
-import { systemClock } from '../../../src/base/system-clock.ts';
 import { splitTlsWrites } from '../../../src/gateway/connections/tls-writes.ts';
-import { TransportSecurity } from '../../../src/tls/transport-security.ts';
 import { testKeys } from '../../harness/keys.ts';
 
 const host = '127.0.0.1';
-const { config, configPath, directory } = await testKeys(t, { ids: [1] });
-const security = await TransportSecurity.load({
-  config,
-  configPath,
-  node: 1,
-  clock: systemClock,
-  logger: silentLogger,
-});
+const { securityOf, directory } = await testKeys(t, { ids: [1] });
+const security = await securityOf(1);
 const ca = await readFile(join(directory, 'ca.pem'), 'utf8');
 const server = createServer({ ...security.server?.current() }, splitTlsWrites);
 await once(server.listen(0, host), 'listening');
 t.teardown(() => {
-  security.stop();
   server.close();
 });
 

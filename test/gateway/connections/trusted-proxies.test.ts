@@ -5,13 +5,12 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import t, { type Test } from 'tap';
-import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { Counters } from '../../../src/gateway/connections/counters.ts';
 import { ProxyHeaders, parseProxyHeader } from '../../../src/gateway/connections/proxy-protocol.ts';
 import { createLineServer } from '../../../src/gateway/connections/secure-server.ts';
 import { TrustedProxies } from '../../../src/gateway/connections/trusted-proxies.ts';
-import { TransportSecurity } from '../../../src/tls/transport-security.ts';
+import type { TransportSecurity } from '../../../src/tls/transport-security.ts';
 import { testKeys } from '../../harness/keys.ts';
 
 t.test('X-Forwarded-For: the client is the rightmost address that is not a trusted proxy', async (t) => {
@@ -94,10 +93,8 @@ t.test('PROXY protocol: headers count only from a trusted proxy, which may also 
 });
 
 t.test('PROXY protocol: the header precedes the TLS handshake', async (t) => {
-  const { config, configPath, directory } = await testKeys(t, { ids: [1] });
-  const own = { config, configPath, node: 1, clock: systemClock, logger: silentLogger };
-  const security = await TransportSecurity.load(own);
-  t.teardown(() => security.stop());
+  const { securityOf, directory } = await testKeys(t, { ids: [1] });
+  const security = await securityOf(1);
   const ca = await readFile(join(directory, 'ca.pem'), 'utf8');
   const port = await start(t, ['127.0.0.1'], security);
   const say = async (to: number): Promise<string> => {

@@ -5,9 +5,6 @@ import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import t from 'tap';
-import { silentLogger } from '../../../src/base/logger.ts';
-import { systemClock } from '../../../src/base/system-clock.ts';
-import { TransportSecurity } from '../../../src/tls/transport-security.ts';
 import { startNodes } from '../../harness/gateway.ts';
 import { testKeys } from '../../harness/keys.ts';
 
@@ -43,19 +40,10 @@ t.test(
 );
 
 t.test('http: a request for an unsupported upgrade is also answered over TLS', async (t) => {
-  const { config, configPath, directory } = await testKeys(t, { ids: [1] });
-  const security = await TransportSecurity.load({
-    config,
-    configPath,
-    node: 1,
-    clock: systemClock,
-    logger: silentLogger,
-  });
+  const { securityOf, directory } = await testKeys(t, { ids: [1] });
+  const security = await securityOf(1);
   const { nodes, stop } = await startNodes(1, { plainText: [] }, { security });
-  t.teardown(async () => {
-    security.stop();
-    await stop();
-  });
+  t.teardown(stop);
   const ca = await readFile(join(directory, 'ca.pem'), 'utf8');
   const socket = connectTls({ host: '127.0.0.1', port: nodes[0]?.httpPort ?? 0, ca });
   t.teardown(() => socket.destroy());

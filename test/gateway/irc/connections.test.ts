@@ -7,15 +7,12 @@ import fc from 'fast-check';
 import t from 'tap';
 import { WebSocket } from 'ws';
 import { parseConfig } from '../../../src/base/config.ts';
-import { silentLogger } from '../../../src/base/logger.ts';
-import { systemClock } from '../../../src/base/system-clock.ts';
 import { TurnQueue } from '../../../src/base/turn-queue.ts';
 import { encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import { commands } from '../../../src/gateway/irc/commands/table.ts';
 import { floodLines, LinePacer } from '../../../src/gateway/irc/line-pacer.ts';
 import { pingAfterMs, pingTimeoutMs } from '../../../src/gateway/irc/session.ts';
 import { hashSecret } from '../../../src/gateway/secrets/identifiers.ts';
-import { TransportSecurity } from '../../../src/tls/transport-security.ts';
 import { anyText } from '../../harness/any-text.ts';
 import { startNodes, until } from '../../harness/gateway.ts';
 import { testKeys } from '../../harness/keys.ts';
@@ -47,14 +44,8 @@ t.test('irc: a login that completes after its connection has ended leaves no gue
 });
 
 t.test('irc: a listener has TLS unless it turns it off', async (t) => {
-  const { config, configPath, directory } = await testKeys(t, { ids: [1] });
-  const security = await TransportSecurity.load({
-    config,
-    configPath,
-    node: 1,
-    clock: systemClock,
-    logger: silentLogger,
-  });
+  const { config, securityOf, directory } = await testKeys(t, { ids: [1] });
+  const security = await securityOf(1);
   const plainListener = { ...ircListener, plainText: true };
   const { nodes, stop } = await startNodes(
     1,

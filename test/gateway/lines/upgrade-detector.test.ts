@@ -6,9 +6,6 @@ import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import t, { type Test } from 'tap';
 import { WebSocket } from 'ws';
-import { silentLogger } from '../../../src/base/logger.ts';
-import { systemClock } from '../../../src/base/system-clock.ts';
-import { TransportSecurity } from '../../../src/tls/transport-security.ts';
 import { metric, startNodes, type TestNode } from '../../harness/gateway.ts';
 import { testKeys } from '../../harness/keys.ts';
 import { LineClient } from '../../harness/line-client.ts';
@@ -159,9 +156,7 @@ t.test('slash listener: times out silent connections and incomplete HTTP request
 
 t.test('slash listener: works over TLS, and a silent connection does not delay shutdown', async (t) => {
   const keys = await testKeys(t, { ids: [1] });
-  const { config, configPath } = keys;
-  const options = { config, configPath, node: 1, clock: systemClock, logger: silentLogger };
-  const security = await TransportSecurity.load(options);
+  const security = await keys.securityOf(1);
   const { nodes, stop } = await startNodes(1, { plainText: [] }, { security }, listeners);
   const port = nodes[0]?.listenerPorts[0];
   const ca = await readFile(join(keys.directory, 'ca.pem'), 'utf8');
@@ -171,7 +166,6 @@ t.test('slash listener: works over TLS, and a silent connection does not delay s
   const silent = connectTls({ host: '127.0.0.1', port: port ?? 0, ca });
   await once(silent, 'secureConnect');
   const ended = rest(silent);
-  security.stop();
   await stop();
   await sophia.closed;
   silent.destroy();

@@ -6,13 +6,12 @@ import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import t, { type Test } from 'tap';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { seededRandom } from '../../../src/base/prng.ts';
-import { systemClock } from '../../../src/base/system-clock.ts';
 import {
   createTcpTransport,
   type TcpTransport,
   type TransportOptions,
 } from '../../../src/replication/transport/tcp-transport.ts';
-import { TransportSecurity } from '../../../src/tls/transport-security.ts';
+import type { TransportSecurity } from '../../../src/tls/transport-security.ts';
 import { type TestKeys, testKeys } from '../../harness/keys.ts';
 import { freePorts } from '../../harness/ports.ts';
 
@@ -37,14 +36,7 @@ async function peer(
   node: number,
   more: Partial<TransportOptions> = {},
 ): Promise<Peer> {
-  const { config, configPath } = keys;
-  const security = await TransportSecurity.load({
-    config,
-    configPath,
-    node,
-    clock: systemClock,
-    logger: silentLogger,
-  });
+  const security = await keys.securityOf(node);
   const transport = createTcpTransport({
     cluster: 'conclave',
     node,
@@ -65,7 +57,6 @@ async function peer(
     found.frames.push(`${from.node}: ${Buffer.from(frame).toString()}`),
   );
   t.teardown(async () => {
-    security.stop();
     await transport.stop();
   });
   await transport.start();
@@ -175,13 +166,7 @@ t.test(
   async (t) => {
     const setup = { ports: await freePorts(3), keys: await testKeys(t) };
     const one = await peer(t, setup, 1);
-    const two = await TransportSecurity.load({
-      ...setup.keys,
-      node: 2,
-      clock: systemClock,
-      logger: silentLogger,
-    });
-    t.teardown(() => two.stop());
+    const two = await setup.keys.securityOf(2);
     const impostor = await peer(t, setup, 3, { tls: two.peer });
     await t.rejects(impostor.transport.openStream(1, Buffer.from('x')));
     await until('the refusal', () => (one.transport.counters.refused['other-certificate'] ?? 0) > 0);
