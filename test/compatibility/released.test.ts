@@ -9,7 +9,7 @@ import { runAdmin } from '../cluster/support/admin.ts';
 import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { IrcClient } from '../gateway/irc/support/irc-client.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
-import { released, releasedConfig, releases } from './released.ts';
+import { missingHistory, released, releasedConfig, releases } from './released.ts';
 
 t.setTimeout(fileTimeoutMs);
 
@@ -43,8 +43,7 @@ async function checkIrcFallback(t: Test, port: number): Promise<void> {
 
 for (const [format, commit] of Object.entries(releases)) {
   const release = await released(commit);
-  const lacksHistory =
-    release === null && `commit ${commit} is not in this clone (git fetch --unshallow brings it)`;
+  const lacksHistory = release === null && missingHistory(commit);
 
   t.test(`format ${format}: its data opens completely, and its client library works`, async (t) => {
     const cluster = await RealCluster.prepare({ nodes: 1, label: `format-${format}` });

@@ -28,6 +28,11 @@ export async function released(commit: string): Promise<Released | null> {
   return { root, programs: await buildPrograms(root, join(root, 'programs')) };
 }
 
+/** The reason to skip a test if `released` returns null. */
+export function missingHistory(commit: string): string {
+  return `commit ${commit} is not in this clone (git fetch --unshallow brings it)`;
+}
+
 function extract(commit: string, root: string): boolean {
   const archive = spawnSync('git', ['archive', commit, 'src', 'package.json'], {
     cwd: checkout,

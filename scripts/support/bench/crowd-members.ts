@@ -49,7 +49,7 @@ export async function openClient({ node, dialer, person, onMessage }: MemberOpti
 const screenMessages = 20;
 
 /** Resolves when the page shows the end of the person's group. It stays visible, so it marks every message as read. */
-export async function openPage(options: MemberOptions): Promise<Member> {
+export async function openPage(options: MemberOptions): Promise<Member & { readonly app: App }> {
   const address = `#${options.person.group}`;
   const app = App.open(portsOf(options));
   const { store } = app;
@@ -78,6 +78,7 @@ export async function openPage(options: MemberOptions): Promise<Member> {
     }
   });
   return {
+    app,
     client: app.client,
     close: () => app.chat.close(),
     send(text) {
