@@ -30,6 +30,7 @@ const offlineEnv = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
  */
 const flags = [
   ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
+  '--liftoff-only',
   '--min-semi-space-size=16',
   '--single-threaded-gc',
 ];

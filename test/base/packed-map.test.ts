@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import t from 'tap';
 import { PackedMap } from '../../src/base/packed-map.ts';
 import { seededRandom } from '../../src/base/prng.ts';
@@ -38,16 +39,16 @@ t.test('packed map: behaves as a sorted Map, with keys and values of all sizes',
         model.set(key, value);
       }
       for (const one of [key, prefix() + random.below(30 * seed)].slice(random.below(3)))
-        if (String(map.get(one)) !== String(model.get(one))) wrong.push(`get ${step}`);
+        if (!isDeepStrictEqual(map.get(one), model.get(one))) wrong.push(`get ${step}`);
       if (map.size !== model.size) wrong.push(`size ${step}`);
       if (step % 200 !== 0) continue;
-      const start = prefix();
-      if (shown(map.entries(start)) !== shown(sorted().filter(([one]) => one.startsWith(start))))
+      const [start, all] = [prefix(), sorted()];
+      if (shown(map.entries(start)) !== shown(all.filter(([one]) => one.startsWith(start))))
         wrong.push(`entries ${step}`);
-      if (shown(map.entries('', key)) !== shown(sorted().filter(([one]) => inOrder(one, key) >= 0)))
+      if (shown(map.entries('', key)) !== shown(all.filter(([one]) => inOrder(one, key) >= 0)))
         wrong.push(`entries from ${step}`);
       const [from = '', below = ''] = [start, key].sort(inOrder);
-      const between = sorted().filter(([one]) => inOrder(one, from) >= 0 && inOrder(one, below) < 0);
+      const between = all.filter(([one]) => inOrder(one, from) >= 0 && inOrder(one, below) < 0);
       if (map.valueBytes(from, below) !== between.reduce((sum, [, value]) => sum + value.length, 0))
         wrong.push(`bytes ${step}`);
     }
