@@ -357,6 +357,7 @@ export class Connector {
 
   #recovered(): void {
     this.#isProbing = false;
+    if (this.#needsConnection()) return;
     this.#candidate.cancelPlan();
     const unused = this.#candidate.take();
     if (unused !== null) this.#standby.keep(unused);

@@ -144,3 +144,19 @@ t.test('client: in a crowd, keeps a silent connection while it seeks another, bu
   await clock.advance(33_000);
   t.equal(client.node, null);
 });
+
+t.test('client: leaves a node that stops, also if that is slow and then answers again', async (t) => {
+  const { clock, cluster, client } = await crowdedAndAlone();
+  t.teardown(() => client.close());
+  cluster.tellUser('ann', { ev: 'closing', code: 'GOING_AWAY', text: 'The node stops.' });
+  await clock.advance(10);
+  cluster.freeze(1);
+  const sent = client.send('ann', 'hello');
+  await clock.advance(2_000);
+  cluster.thaw(1);
+  await clock.advance(10);
+  t.equal((await sent).kind, 'receipt');
+  for (const node of [2, 3]) cluster.thaw(node);
+  await clock.advance(20);
+  t.ok([2, 3].includes(client.node ?? 0));
+});
