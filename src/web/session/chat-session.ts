@@ -1,8 +1,7 @@
 /** One session with the cluster: the client, and what sends and receives with it. */
 
-import type { Timer } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
-import { Client } from '../../client/client.ts';
+import type { Client } from '../../client/client.ts';
 import type { Status } from '../../client/status.ts';
 import type { Session } from '../../client/types.ts';
 import type { AppState } from '../model/app-state.ts';
@@ -12,9 +11,11 @@ import { DetailsLoader } from './details-loader.ts';
 import { DirectoryLoader } from './directory-loader.ts';
 import { Groups } from './groups.ts';
 import { ListRefresher } from './list-refresher.ts';
+import { LoadScheduler } from './load-scheduler.ts';
 import { Notifier } from './notifier.ts';
 import { Organizer } from './organizer.ts';
 import { OwnershipTracker } from './ownership-tracker.ts';
+import { PageClient } from './page-client.ts';
 import type { SessionPorts } from './ports.ts';
 import { Presence } from './presence.ts';
 import { type NewMessage, Reader } from './reader.ts';
@@ -27,10 +28,6 @@ import { ThreadReader } from './thread-reader.ts';
 const resultMs = 8_000;
 /** Poll interval for unanswered requests after a failover. */
 const pollMs = 20;
-/** Until people and presence are requested again after a failure. */
-const retryMs = 10_000;
-/** For each connection of a crowded node. Lists are loaded again after `pause`, within `spread`. */
-const perConnectionMs = { pause: 1, spread: 4 };
 
 export interface ChatSessionHooks {
   /** The session is logged in; called on every connection. */
@@ -60,8 +57,7 @@ export class ChatSession {
   readonly #hooks: ChatSessionHooks;
   readonly #failover: FailoverMonitor;
   readonly #refresher: ListRefresher;
-  #reload: Timer | null = null;
-  #retry: Timer | null = null;
+  readonly #loads: LoadScheduler;
   #isClosed = false;
 
   /** `session` null: starts a new one, which is not logged in. */
@@ -69,13 +65,13 @@ export class ChatSession {
     this.#ports = ports;
     this.#store = store;
     this.#hooks = hooks;
-    const { clock } = ports;
+    const { clock, random } = ports;
     this.#failover = new FailoverMonitor(
       () => clock.monotonicMs(),
       () => this.client.pending,
       (failover) => store.set({ failover }),
     );
-    const client = new Client({
+    const client = new PageClient({
       ...ports,
       ...(session === null ? {} : { session: { id: session.id, secret: session.secret } }),
       name: 'conclave web',
@@ -91,7 +87,9 @@ export class ChatSession {
       onUnknownGroup: (address) => void this.router.offerToJoin(address),
     });
     this.reader = reader;
-    this.#refresher = new ListRefresher({ client, store, reader, clock, random: ports.random });
+    this.#refresher = new ListRefresher({ client, store, reader, clock, random });
+    const mayWait = (): boolean => store.state.isListLoaded;
+    this.#loads = new LoadScheduler({ client, clock, random, mayWait, load: () => this.#load() });
     this.threads = new ThreadReader(client, store);
     this.organizer = new Organizer(client, store, reader);
     this.people = new DirectoryLoader(client, store);
@@ -109,20 +107,12 @@ export class ChatSession {
   start(user: string): void {
     this.#refresher.start();
     this.sender.release(user);
-    const { crowd } = this.client;
-    if (crowd === 0 || !this.#store.state.isListLoaded) {
-      void this.#load(user);
-      return;
-    }
-    // A whole crowd comes back at once, and needs its messages first.
-    const { clock, random } = this.#ports;
-    const delayMs = crowd * (perConnectionMs.pause + perConnectionMs.spread * random.fraction());
-    this.#reload ??= clock.after(delayMs, () => void this.#load(user));
+    this.#loads.connected();
   }
 
-  async #load(user: string): Promise<void> {
-    this.#reload?.cancel();
-    this.#reload = null;
+  async #load(): Promise<void> {
+    const { user } = this.client;
+    if (user === null) return;
     await Promise.all([
       this.#loadPeople(),
       this.reader.list(),
@@ -134,10 +124,7 @@ export class ChatSession {
   }
 
   async #loadPeople(): Promise<void> {
-    const isLoaded = (await this.people.reload()) && (await this.presence.watch());
-    this.#retry?.cancel();
-    if (!isLoaded && !this.#isClosed)
-      this.#retry = this.#ports.clock.after(retryMs, () => void this.#loadPeople());
+    if (await this.people.reload()) await this.presence.watch();
   }
 
   async #receive(arrived: NewMessage): Promise<void> {
@@ -152,8 +139,7 @@ export class ChatSession {
     this.#isClosed = true;
     this.sender.stop();
     this.#refresher.stop();
-    this.#reload?.cancel();
-    this.#retry?.cancel();
+    this.#loads.stop();
     this.presence.stop();
     this.details.stop();
     void this.client.close();
@@ -176,8 +162,7 @@ export class ChatSession {
         this.#hooks.onLoggedIn(status.user);
         return;
       case 'leader':
-        // Reads may have failed while there was no leader.
-        if (this.#store.state.leader === null && this.client.user !== null) this.start(this.client.user);
+        this.#loads.leaderElected();
         this.#store.set({ leader: status.leader });
         void this.#awaitAnswers();
         return;

@@ -35,22 +35,22 @@ export class Presence {
     client.onEvent((event) => this.#received(event));
   }
 
-  /** Call after `isLargeTeam` is set. False if the request failed. */
-  async watch(): Promise<boolean> {
+  /** Call after `isLargeTeam` is set. */
+  async watch(): Promise<void> {
     const { isLargeTeam, conversations } = this.#store.state;
     if (isLargeTeam) {
       const watched = this.#watchedConversations;
       // The client repeats the request on each new connection.
-      if (watched === conversations.size) return true;
+      if (watched === conversations.size) return;
       this.#watchedConversations = conversations.size;
       const outcome = await this.#client.ask({ op: 'watch', contacts: true });
-      if (outcome.kind === 'receipt') return true;
+      if (outcome.kind === 'receipt') return;
       this.#watchedConversations = watched;
       // Watching everybody is for older nodes only: it would add to the load of one that is too busy to answer.
-      if (!isUnsupported(outcome)) return false;
+      if (!isUnsupported(outcome)) return;
     }
     this.#watchedConversations = null;
-    return (await this.#client.watch()).kind === 'receipt';
+    await this.#client.watch();
   }
 
   stop(): void {

@@ -328,7 +328,7 @@ for (const [connections, atOnce] of [
       t.ok([2, 3].includes(app.store.state.node ?? 0));
       t.equal(Math.min(loads(), 1), atOnce);
       const early = loads();
-      await clock.advance(45_000);
+      await clock.advance(200_000);
       t.equal(loads() - early, 1 - atOnce);
     },
   );
@@ -352,3 +352,21 @@ for (const op of ['people', 'watch']) {
 function endSessions(cluster: FakeCluster, except: string): void {
   for (const [id, session] of cluster.sessions) if (id !== except) session.ended = true;
 }
+
+t.test('app: loads its lists again if a node was too busy for one, and not after an election', async (t) => {
+  const browser = new Browser();
+  const { cluster, clock } = browser;
+  const loads = () => cluster.heard.filter(({ request }) => request.op === 'threads').length;
+  cluster.refusedReads.set('threads', 'BUSY');
+  await browser.loggedIn();
+  await clock.advance(10_000);
+  cluster.refusedReads.clear();
+  cluster.heard.length = 0;
+  await clock.advance(60_000);
+  t.equal(loads(), 1);
+  for (const leader of [null, 1]) {
+    cluster.setLeader(leader);
+    await clock.advance(100);
+  }
+  t.equal(loads(), 1);
+});

@@ -152,9 +152,9 @@ t.test('presence: a page watches everybody on an older node, but not because its
   node.isDown = false;
   t.ok(await loader.reload());
   node.isDown = true;
-  t.notOk(await presence.watch());
+  await presence.watch();
   Object.assign(node, { isDown: false, isOld: true });
-  t.ok(await presence.watch());
+  await presence.watch();
   const contacts = { op: 'watch', contacts: true };
   t.same(asked.slice(2), [contacts, contacts, { op: 'watch' }]);
 });

@@ -1,0 +1,57 @@
+import t from 'tap';
+import { seededRandom } from '../../../src/base/prng.ts';
+import { LoadScheduler } from '../../../src/web/session/load-scheduler.ts';
+import { VirtualClock } from '../../harness/virtual-clock.ts';
+
+function openPage({ crowd = 0, mayWait = true, failingLoads = 0 }) {
+  const clock = new VirtualClock();
+  const client = { crowd, failedReads: 0 };
+  let loads = 0;
+  const load = async () => {
+    if (loads++ < failingLoads) client.failedReads++;
+  };
+  const scheduler = new LoadScheduler({
+    client,
+    clock,
+    random: seededRandom(1),
+    mayWait: () => mayWait,
+    load,
+  });
+  scheduler.connected();
+  const loadsAfter = async (delayMs: number) => {
+    await clock.advance(delayMs);
+    return loads;
+  };
+  return { client, scheduler, loadsAfter };
+}
+
+t.test('loads: a page without its lists does not wait for a crowd', async (t) => {
+  t.equal(await openPage({ crowd: 1_000, mayWait: false }).loadsAfter(0), 1);
+});
+
+t.test('loads: a page that leaves a crowd loads once and late, also if it moves on', async (t) => {
+  const { client, scheduler, loadsAfter } = openPage({ crowd: 1_000 });
+  client.crowd = 0;
+  scheduler.connected();
+  t.equal(await loadsAfter(3_999), 0);
+  t.equal(await loadsAfter(20_001), 1);
+  scheduler.connected();
+  t.equal(await loadsAfter(0), 2);
+});
+
+t.test('loads: a new leader causes one only after a read has failed', async (t) => {
+  const { client, scheduler, loadsAfter } = openPage({});
+  scheduler.leaderElected();
+  t.equal(await loadsAfter(60_000), 1);
+  client.failedReads++;
+  scheduler.leaderElected();
+  scheduler.leaderElected();
+  t.equal(await loadsAfter(0), 2);
+});
+
+t.test('loads: one that fails is repeated until it succeeds or the page closes', async (t) => {
+  t.equal(await openPage({ failingLoads: 2 }).loadsAfter(600_000), 3);
+  const { scheduler, loadsAfter } = openPage({ failingLoads: 2 });
+  scheduler.stop();
+  t.equal(await loadsAfter(600_000), 1);
+});
