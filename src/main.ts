@@ -136,7 +136,7 @@ async function main(args: Arguments): Promise<number> {
   const reason = await Promise.race([stopRequested(), node.removed]);
   const removed = typeof reason !== 'string';
   logger.info({ reason: removed ? reason.code : reason }, 'stopping');
-  await stop(node);
+  await stop(node, { isMember: !removed });
   if (removed) throw reason;
   return 0;
 }
@@ -307,7 +307,7 @@ async function hasCaughtUp(engine: Engine<Result, ChatEvent>): Promise<boolean> 
 }
 
 /** Transfers leadership, then closes client connections, then the stores: so no request of a library client fails. */
-async function stop(node: Node): Promise<void> {
+async function stop(node: Node, { isMember }: { readonly isMember: boolean }): Promise<void> {
   node.isStopping = true;
   const { handle, gateway, files, search, security, store, logger } = node;
   const { engine } = handle;
@@ -316,6 +316,8 @@ async function stop(node: Node): Promise<void> {
     logger.info({ handedOver }, 'leadership');
     if (handedOver) await pollUntil(systemClock, () => !gateway.mayHaveReaders(node.self.id), clientsMoveMs);
   }
+  // A removed node gets no more messages to deliver.
+  if (isMember) await gateway.drain();
   security.stop();
   await gateway.stop();
   files.stop();

@@ -27,8 +27,10 @@ import type { Admission } from './connections/address-limits.ts';
 import { Counters } from './connections/counters.ts';
 import type { Delivery } from './connections/subscription.ts';
 import { Uploads } from './files/uploads.ts';
+import { drainCrowd } from './native/crowd-drain.ts';
 import { FlushQueue } from './native/flush-queue.ts';
 import { FramePacker } from './native/frame-packer.ts';
+import { crowdConnections } from './native/load-notice.ts';
 import type { ClusterFacts, NativeDependencies } from './native/native-dependencies.ts';
 import { NativeSession } from './native/native-session.ts';
 import type { NativeSocket } from './native/native-socket.ts';
@@ -83,6 +85,8 @@ export class Edge {
   #clusterFacts: ClusterFacts | null = null;
   /** The node is stopping and closes new connections at once. */
   #leaving = false;
+  /** The last clients to move must be as patient as the first, since the crowd is then on the other nodes. */
+  #loadAtDrain: number | null = null;
   readonly #unsubscribe: readonly (() => void)[];
 
   constructor(options: EdgeOptions) {
@@ -163,6 +167,26 @@ export class Edge {
     return this.service.addresses.open(address, true);
   }
 
+  /** Standby connections count too. */
+  get isCrowded(): boolean {
+    return this.counters.nativeConnections >= crowdConnections;
+  }
+
+  /** Whether there is a crowd, and another node that can serve it. */
+  get shouldDrain(): boolean {
+    const { engine, node } = this.#options;
+    return this.isCrowded && (engine.status().leader ?? node) !== node;
+  }
+
+  /** Before `leave`: lets native clients move to other nodes while this one still serves them. */
+  async drain(): Promise<void> {
+    const { clock, logger } = this.#options;
+    this.#leaving = true;
+    this.#loadAtDrain = this.counters.nativeConnections;
+    logger.info({ connections: this.#natives.size }, 'moving clients to other nodes');
+    logger.info({ remaining: await drainCrowd(clock, [...this.#natives]) }, 'closing connections');
+  }
+
   /** Closes every native connection after its running requests are answered. */
   async leave(): Promise<void> {
     this.#leaving = true;
@@ -204,6 +228,7 @@ export class Edge {
       logger,
       clock,
       node,
+      load: () => this.#loadAtDrain ?? this.counters.nativeConnections,
       cluster: () => this.#clusterForWelcome(),
       helloMs: config.limits.silentMs,
       turn,

@@ -19,7 +19,6 @@ import { Downloads } from './files/downloads.ts';
 import type { GatewayOptions } from './gateway-options.ts';
 import { buildHttp } from './http-port.ts';
 import { LinePorts } from './line-ports.ts';
-import { crowdConnections } from './native/load-notice.ts';
 import { AuditLog } from './operations/audit-log.ts';
 import { ClusterView } from './operations/cluster-view.ts';
 import { Metrics } from './operations/metrics.ts';
@@ -91,9 +90,8 @@ export class Gateway {
     this.#http = this.#buildHttp();
   }
 
-  /** Standby connections count too. */
   get isCrowded(): boolean {
-    return this.#edge.counters.nativeConnections >= crowdConnections;
+    return this.#edge.isCrowded;
   }
 
   /** Whether clients may be connected to that node, as far as this node knows. */
@@ -114,6 +112,14 @@ export class Gateway {
     this.#bots.start();
     this.#outbound.start(this.#edge.service);
     return { chatPort, httpPort: http, listenerPorts };
+  }
+
+  /** Before `stop`: moves a crowd to the other nodes gradually. Does nothing with few clients. */
+  async drain(): Promise<void> {
+    if (!this.#edge.shouldDrain) return;
+    // Proxies and clients take another node when a connection is refused.
+    this.#http.server.close();
+    await this.#edge.drain();
   }
 
   /** Stops reading requests, answers the running ones, then closes all connections. The engine must still run. */

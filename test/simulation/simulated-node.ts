@@ -215,6 +215,7 @@ export class SimulatedNode {
     if (handle === null || edge === null) return;
     const { engine } = handle;
     if (engine.status().role === 'leader') await engine.handOver();
+    if (edge.shouldDrain) await edge.drain();
     await this.#waitFor(edge.leave());
     await this.#waitFor(edge.flush());
     edge.stop();

@@ -19,6 +19,8 @@ export interface NativeDependencies extends FrameWriterPorts {
   readonly clock: Clock;
   readonly node: number;
   readonly cluster: () => ClusterFacts;
+  /** The number of connections that clients are told. */
+  readonly load: () => number;
   /** Time limit for the hello. Long, since clients keep one connection without it in reserve. */
   readonly helloMs: number;
   /** Runs the action after the events that are ready now. */

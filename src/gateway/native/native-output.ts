@@ -63,7 +63,7 @@ export class NativeOutput implements Sink {
   }
 
   announceLoad(): void {
-    const notice = this.#load.next(this.#dependencies.counters.nativeConnections);
+    const notice = this.#load.next(this.#dependencies.load());
     if (notice !== null) this.write(notice);
   }
 

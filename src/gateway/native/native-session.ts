@@ -91,10 +91,19 @@ export class NativeSession {
     this.#timer = this.#dependencies.clock.after(closeMs, () => this.#socket.terminate());
   }
 
+  get isOpen(): boolean {
+    return this.#state === 'open';
+  }
+
+  /** Announces that the node stops, and goes on serving. */
+  askToMove(): void {
+    if (this.isOpen) this.#output.write({ ev: 'closing', code: 'GOING_AWAY', text: textOf('GOING_AWAY') });
+  }
+
   /** For a node that stops: announces it, answers running requests, ignores new ones, then closes. */
   async leave(): Promise<void> {
     if (this.#state === 'open') {
-      this.#output.write({ ev: 'closing', code: 'GOING_AWAY', text: textOf('GOING_AWAY') });
+      this.askToMove();
       this.#state = 'draining';
       await this.#inFlight.idle();
     }

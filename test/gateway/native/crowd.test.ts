@@ -46,3 +46,43 @@ t.test(
     await Promise.all(crowd.map((client) => client.next(({ ev }) => ev === 'welcome')));
   },
 );
+
+/** One client that is logged in, and standby connections up to a crowd. */
+async function crowdOn(port: number) {
+  const ann = await NativeClient.join(port, 'ann');
+  const standbys: NativeClient[] = [];
+  while (standbys.length < crowdConnections) standbys.push(await NativeClient.open(port));
+  ann.send({ op: 'ping' });
+  await ann.next(({ ev }) => ev === 'load');
+  return { ann, standbys };
+}
+
+t.test('native: a crowded node that stops serves its clients until they have moved', async (t) => {
+  const { nodes, stop } = await startNodes(2);
+  t.teardown(stop);
+  const node = nodes.find(({ id, engine }) => engine.status().leader !== id);
+  if (node === undefined) throw new Error('expected a follower');
+  const { ann, standbys } = await crowdOn(node.httpPort);
+  const drained = node.gateway.drain();
+  t.match(await ann.next(({ ev }) => ev === 'closing'), { code: 'GOING_AWAY' });
+  await Promise.all(standbys.map(({ closed }) => closed));
+  await t.rejects(NativeClient.open(node.httpPort), { code: 'ECONNREFUSED' });
+  t.match(await ann.change({ op: 'send', to: 'ann', text: 'still here' }), { ok: true });
+  t.match(await ann.next(({ ev }) => ev === 'message'), { text: 'still here' });
+  t.notOk(
+    ann.received.some(({ ev, connections }) => ev === 'load' && connections === 0),
+    'the last client stays patient',
+  );
+  ann.close();
+  await drained;
+});
+
+t.test('native: a node does not drain with few clients, or while it leads', async (t) => {
+  const { nodes, stop } = await startNodes(2);
+  t.teardown(stop);
+  for (const { id, engine, gateway, httpPort } of nodes) {
+    if (engine.status().leader === id) await crowdOn(httpPort);
+    await gateway.drain();
+    await t.resolves(NativeClient.join(httpPort, `late${id}`));
+  }
+});
