@@ -50,6 +50,7 @@ const program: Program = {
       help: 'instead: P clients in groups of 50 on one node, which is then killed',
     },
     { name: 'browsers', help: 'with --people: the clients run the code of the chat page' },
+    { name: 'stop', help: 'with --people: the node is stopped in order instead of killed' },
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
     { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
@@ -66,10 +67,10 @@ const peerLevels = [1, 64, 256, 1_024];
 const fanOutLevels = [1, 16];
 const warmUpMs = 1_000;
 
-const { numbers, json, mode, picture, browsers } = readCommandLine(program, (args) => ({
+const { numbers, json, mode, picture, crowd } = readCommandLine(program, (args) => ({
   mode: modeOf(args),
   picture: args.text('picture'),
-  browsers: args.has('browsers'),
+  crowd: { browsers: args.has('browsers'), signal: args.has('stop') ? 'SIGTERM' : 'SIGKILL' } as const,
   numbers: {
     'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
     scroll: args.integer('scroll', 100, 100_000) ?? 0,
@@ -110,7 +111,8 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (stray !== undefined) throw new CodedError('USAGE', `--${stray} needs --peers`);
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
-  if (isGiven('browsers') && !isGiven('people')) throw new CodedError('USAGE', '--browsers needs --people');
+  const ofCrowd = isGiven('people') ? undefined : ['browsers', 'stop'].find(isGiven);
+  if (ofCrowd !== undefined) throw new CodedError('USAGE', `--${ofCrowd} needs --people`);
   return first?.[1] ?? throughputOnly;
 }
 
@@ -182,7 +184,7 @@ async function peersOnly(): Promise<number> {
 
 async function peopleOnly(): Promise<number> {
   return printFacts(
-    await onCluster((cluster) => measureCrowd(cluster, { ...numbers, browsers }), { tls: true }),
+    await onCluster((cluster) => measureCrowd(cluster, { ...numbers, ...crowd }), { tls: true }),
   );
 }
 

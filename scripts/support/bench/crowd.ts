@@ -1,4 +1,4 @@
-/** Many people on one node over TLS: its memory, the time from sender to readers, and their return after the node is killed. */
+/** Many people on one node over TLS: its memory, the time from sender to readers, and their return after the node is killed or stopped. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
@@ -37,6 +37,8 @@ export interface CrowdPlan {
   readonly groups: number;
   /** Run the code of the chat page, and not only the library. */
   readonly browsers: boolean;
+  /** Ends their node. */
+  readonly signal: 'SIGKILL' | 'SIGTERM';
 }
 
 /** Rounds the people up to whole groups. Rejects unless there are as many deliveries as messages and readers imply. */
@@ -72,6 +74,8 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       measureNotices(crowd, pid, plan.seconds, count),
       comeAndGo(cluster, people.slice(count, count + plan.seconds)),
     ]);
+    // Lets the deliveries of that load end.
+    await delay(settleMs);
     const leader = await cluster.leader();
     const peopleOnLeader = await crowd.countOn(leader.id);
     const electionsBeforeKill = leader.term - term;
@@ -88,10 +92,12 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       electionsBeforeKill,
     };
     // The crowd stays on its node, also if that no longer leads.
-    const failover = await measureFailover(cluster, crowd, id, leader.term).catch(async (cause: Error) => {
-      const peopleWithoutNode = await crowd.countOn(0);
-      throw new Error(`${formatFacts({ ...figures, peopleWithoutNode })}\n${cause.message}`, { cause });
-    });
+    const failover = await measureFailover(cluster, crowd, id, leader.term, plan).catch(
+      async (cause: Error) => {
+        const peopleWithoutNode = await crowd.countOn(0);
+        throw new Error(`${formatFacts({ ...figures, peopleWithoutNode })}\n${cause.message}`, { cause });
+      },
+    );
     return { ...figures, ...failover };
   } finally {
     crowd.close();
@@ -158,7 +164,13 @@ async function comeAndGo(
   await Promise.all(clients.map((client) => client.close()));
 }
 
-async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, term: number) {
+async function measureFailover(
+  cluster: RealCluster,
+  crowd: Crowd,
+  id: number,
+  term: number,
+  { signal, seconds }: CrowdPlan,
+) {
   const others = cluster.runningIds
     .filter((other) => other !== id)
     .map((other) => cluster.process(other).pid);
@@ -166,24 +178,34 @@ async function measureFailover(cluster: RealCluster, crowd: Crowd, id: number, t
   const before = await crowd.ask({ kind: 'report' });
   const [nodesBeforeMs, loadBeforeMs] = await usedMs();
   const killedMs = performance.now();
-  await cluster.end(id, 'SIGKILL');
+  crowd.takeLatencies();
+  const exit = await cluster.end(id, signal);
+  if (signal === 'SIGTERM' && exit.code !== 0)
+    throw new Error(`the node ended with ${exit.signal ?? exit.code}`);
   await crowd.until('everybody is on another node', ({ byNode }) => !(0 in byNode || id in byNode));
   const allBackMs = Math.round(performance.now() - killedMs);
   const [nodesAfterMs, loadAfterMs] = await usedMs();
-  const back = await crowd.ask({ kind: 'rest' });
+  const back = await crowd.ask({ kind: 'report' });
+  const returnMs = crowd.takeLatencies();
+  // Clients now open standby connections, and pages load their lists.
+  await delay(seconds * 1_000);
+  await crowd.ask({ kind: 'rest' });
   await crowd.until(
     'every message has reached its group',
     ({ sent, unconfirmed, deliveries }) => unconfirmed === 0 && deliveries === sent * groupMembers,
   );
-  const allDeliveredMs = Math.round(performance.now() - killedMs);
   const bytes = sumOf(await crowd.ask({ kind: 'report' }), 'bytes') - sumOf(before, 'bytes');
+  const afterMs = crowd.takeLatencies();
   return {
     allBackMs,
+    returnP50Ms: Math.round(quantile(returnMs, 0.5)),
+    returnP99Ms: Math.round(quantile(returnMs, 0.99)),
     returnDials: sumOf(back, 'dials') - sumOf(before, 'dials'),
     returnNodesCpuMs: Math.round(nodesAfterMs - nodesBeforeMs),
     returnLoadCpuMs: Math.round(loadAfterMs - loadBeforeMs),
-    allDeliveredMs,
-    mibUntilDelivered: Math.round(bytes / MIB),
+    afterP50Ms: Math.round(quantile(afterMs, 0.5)),
+    afterP99Ms: Math.round(quantile(afterMs, 0.99)),
+    mibSinceKill: Math.round(bytes / MIB),
     electionsAfterKill: (await cluster.leader()).term - term,
   };
 }
@@ -207,6 +229,7 @@ async function cpuPercentOver(durationMs: number, pid: number, crowd: Crowd) {
 
 class Crowd {
   readonly #children: ChildProcess[] = [];
+  readonly #latenciesMs: (readonly number[])[] = [];
 
   get pids(): readonly number[] {
     return this.#children.flatMap(({ pid }) => pid ?? []);
@@ -229,8 +252,15 @@ class Crowd {
     }
   }
 
-  ask(order: CrowdOrder): Promise<CrowdReport[]> {
-    return Promise.all(this.#children.map((child) => askChild(child, order)));
+  async ask(order: CrowdOrder): Promise<CrowdReport[]> {
+    const reports = await Promise.all(this.#children.map((child) => askChild(child, order)));
+    for (const { latenciesMs } of reports) this.#latenciesMs.push(latenciesMs);
+    return reports;
+  }
+
+  /** Of all reports since the last call. */
+  takeLatencies(): number[] {
+    return this.#latenciesMs.splice(0).flat();
   }
 
   async askSample(order: CrowdOrder): Promise<void> {
