@@ -162,11 +162,12 @@ export class ChatSession {
         this.#hooks.onLoggedIn(status.user);
         return;
       case 'leader':
-        this.#loads.leaderElected();
+        this.#loads.setLeader(status.leader);
         this.#store.set({ leader: status.leader });
         void this.#awaitAnswers();
         return;
       case 'electing':
+        this.#loads.setLeader(null);
         this.#store.set({ leader: null });
         return;
       case 'down':

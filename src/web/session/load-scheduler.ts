@@ -1,4 +1,4 @@
-/** Decides when the page loads what only transient events report: on every connection, and again after reads have failed. */
+/** Decides when the page loads what only transient events report: on every connection, and when reads or events may be lost. */
 
 import type { Timer } from '../../base/clock.ts';
 import type { PageClient } from './page-client.ts';
@@ -6,6 +6,8 @@ import type { SessionPorts } from './ports.ts';
 
 /** After a load in which a read failed. */
 const retryMs = 10_000;
+/** A node that knows no leader for this long may be cut off. If it then catches up by a snapshot, it skips events. */
+const cutOffMs = 2_000;
 /**
  * For each connection of a crowded node, a load comes after `pause`, within `spread`. One takes the node several milliseconds, and the
  * messages of a crowd that has just returned must not wait for that.
@@ -26,6 +28,7 @@ export class LoadScheduler {
   #isSpread = false;
   /** `failedReads` at the beginning of the latest load. */
   #knownFailures = 0;
+  #leaderLostMs: number | null = null;
   #isStopped = false;
 
   constructor(options: LoadSchedulerOptions) {
@@ -33,14 +36,18 @@ export class LoadScheduler {
   }
 
   connected(): void {
+    this.#leaderLostMs = null;
     // A page that has left a crowded node may move on to the leader, and its whole crowd with it.
     if (this.#crowd === 0 && !this.#isSpread) void this.#load();
     else this.#plan(0);
   }
 
-  /** An election loses no events, and most are so short that no read fails. */
-  leaderElected(): void {
-    if (this.#hasFailures) this.connected();
+  /** Takes the leader that the page's node knows. An ordinary election loses neither events nor reads. */
+  setLeader(leader: number | null): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    const lostMs = this.#leaderLostMs ?? nowMs;
+    this.#leaderLostMs = leader === null ? lostMs : null;
+    if (leader !== null && (this.#hasFailures || nowMs - lostMs >= cutOffMs)) this.connected();
   }
 
   stop(): void {

@@ -353,7 +353,7 @@ function endSessions(cluster: FakeCluster, except: string): void {
   for (const [id, session] of cluster.sessions) if (id !== except) session.ended = true;
 }
 
-t.test('app: loads its lists again if a node was too busy for one, and not after an election', async (t) => {
+t.test('app: loads its lists again if its node was busy or cut off, not after an election', async (t) => {
   const browser = new Browser();
   const { cluster, clock } = browser;
   const loads = () => cluster.heard.filter(({ request }) => request.op === 'threads').length;
@@ -364,9 +364,13 @@ t.test('app: loads its lists again if a node was too busy for one, and not after
   cluster.heard.length = 0;
   await clock.advance(60_000);
   t.equal(loads(), 1);
-  for (const leader of [null, 1]) {
-    cluster.setLeader(leader);
+  const loadsAfter = async (leaderlessMs: number) => {
+    cluster.setLeader(null);
+    await clock.advance(leaderlessMs);
+    cluster.setLeader(1);
     await clock.advance(100);
-  }
-  t.equal(loads(), 1);
+    return loads();
+  };
+  t.equal(await loadsAfter(100), 1);
+  t.equal(await loadsAfter(2_500), 2);
 });

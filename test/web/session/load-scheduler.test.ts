@@ -39,13 +39,13 @@ t.test('loads: a page that leaves a crowd loads once and late, also if it moves 
   t.equal(await loadsAfter(0), 2);
 });
 
-t.test('loads: a new leader causes one only after a read has failed', async (t) => {
+t.test('loads: a new leader causes one after a read has failed', async (t) => {
   const { client, scheduler, loadsAfter } = openPage({});
-  scheduler.leaderElected();
+  scheduler.setLeader(1);
   t.equal(await loadsAfter(60_000), 1);
   client.failedReads++;
-  scheduler.leaderElected();
-  scheduler.leaderElected();
+  scheduler.setLeader(1);
+  scheduler.setLeader(1);
   t.equal(await loadsAfter(0), 2);
 });
 
