@@ -50,7 +50,7 @@ const program: Program = {
       help: 'instead: P clients in groups of 50 on one node, which is then killed',
     },
     { name: 'browsers', help: 'with --people: the clients run the code of the chat page' },
-    { name: 'stop', help: 'with --people: the node is stopped in order instead of killed' },
+    { name: 'stop', help: 'with --people: stop the node with SIGTERM instead of SIGKILL' },
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
     { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },

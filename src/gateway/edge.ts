@@ -85,7 +85,7 @@ export class Edge {
   #clusterFacts: ClusterFacts | null = null;
   /** The node is stopping and closes new connections at once. */
   #leaving = false;
-  /** The last clients to move must be as patient as the first, since the crowd is then on the other nodes. */
+  /** Announced throughout a drain: the last clients still need long timeouts, since the other nodes are then crowded. */
   #loadAtDrain: number | null = null;
   readonly #unsubscribe: readonly (() => void)[];
 

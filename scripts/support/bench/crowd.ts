@@ -74,7 +74,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       measureNotices(crowd, pid, plan.seconds, count),
       comeAndGo(cluster, people.slice(count, count + plan.seconds)),
     ]);
-    // Lets the deliveries of that load end.
+    // Keeps late deliveries of this phase out of the failover's figures.
     await delay(settleMs);
     const leader = await cluster.leader();
     const peopleOnLeader = await crowd.countOn(leader.id);

@@ -9,9 +9,9 @@ export const drainTimings = {
   /** Clients are asked this far apart, but all within `maxSpreadMs`. */
   perClientMs: 4,
   maxSpreadMs: 16_000,
-  /** If no client has left for this long, the others cannot or will not. */
+  /** The drain ends when no client has left for this long. */
   stalledMs: 4_000,
-  /** The service and the container are killed after 30 s. */
+  /** Below the 30 s after which systemd or the container runtime kills a stopping node. */
   maxMs: 20_000,
 } as const;
 
@@ -35,7 +35,7 @@ export async function drainCrowd(clock: Clock, sessions: readonly MovableSession
   let elapsedMs = 0;
   let endMs: number = stalledMs;
   while ((asked < open.length || moving.length > 0) && elapsedMs < endMs) {
-    // By the time, since the steps of a busy node are late.
+    // Paced by elapsed time instead of by steps, because a busy node's timers fire late.
     for (const session of open.slice(asked, Math.ceil((elapsedMs + stepMs) / intervalMs))) {
       session.askToMove();
       moving.push(session);

@@ -1,4 +1,4 @@
-/** Decides when the page loads what only transient events report: on every connection, and when reads or events may be lost. */
+/** Decides when the page loads its lists (conversations, groups, threads, people): on every connection, and when they may be out of date. */
 
 import type { Timer } from '../../base/clock.ts';
 import type { PageClient } from './page-client.ts';
@@ -37,7 +37,7 @@ export class LoadScheduler {
 
   connected(): void {
     this.#leaderLostMs = null;
-    // A page that has left a crowded node may move on to the leader, and its whole crowd with it.
+    // Keeps a planned delay even if the new node is not crowded: the other pages are still reconnecting too.
     if (this.#crowd === 0 && !this.#isSpread) void this.#load();
     else this.#plan(0);
   }

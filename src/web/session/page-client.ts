@@ -5,7 +5,7 @@ import type { ClientRequest } from '../../protocol/operations.ts';
 import { isRead } from '../../protocol/request-kinds.ts';
 import type { Reply } from '../../protocol/requests.ts';
 
-/** The library's client, which also counts the reads that failed for a passing reason, such as a busy node or a missing leader. */
+/** The library's client, which also counts the reads that failed for a temporary reason, such as a busy node or a missing leader. */
 export class PageClient extends Client {
   #failedReads = 0;
 
