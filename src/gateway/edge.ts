@@ -34,6 +34,7 @@ import { crowdConnections } from './native/load-notice.ts';
 import type { ClusterFacts, NativeDependencies } from './native/native-dependencies.ts';
 import { NativeSession } from './native/native-session.ts';
 import type { NativeSocket } from './native/native-socket.ts';
+import { Utilization } from './native/utilization.ts';
 import type { SearchPort } from './reads/message-search.ts';
 import type { HookServiceOptions } from './requests/hook-service.ts';
 import type { OutboundPorts } from './requests/outbound-service.ts';
@@ -59,6 +60,8 @@ export interface EdgeOptions {
   readonly logger: Logger;
   /** Runs the action after the events that are ready now: `setImmediate` in production. */
   readonly turn: (action: () => void) => void;
+  /** For how long the event loop has waited for events in total. */
+  readonly idleMs: () => number;
   readonly hasher: Hasher;
   /** Absent: no webhooks. */
   readonly hooks?: HookServiceOptions['hooks'];
@@ -219,7 +222,8 @@ export class Edge {
   }
 
   #sharedBySessions(): NativeDependencies {
-    const { config, node, view, clock, logger, turn } = this.#options;
+    const { config, node, view, clock, logger, turn, idleMs } = this.#options;
+    const utilization = new Utilization(clock, idleMs);
     return {
       service: this.service,
       delivery: this.delivery,
@@ -229,6 +233,7 @@ export class Edge {
       clock,
       node,
       load: () => this.#loadAtDrain ?? this.counters.nativeConnections,
+      isBusy: () => this.isCrowded && utilization.isBusy(),
       cluster: () => this.#clusterForWelcome(),
       helloMs: config.limits.silentMs,
       turn,

@@ -3,7 +3,7 @@ import type { EdgeOptions } from './edge.ts';
 import type { NodeStorage } from './operations/node-storage.ts';
 import type { Hasher } from './secrets/hasher.ts';
 
-export interface GatewayOptions extends Omit<EdgeOptions, 'hasher' | 'turn' | 'secureBytes'> {
+export interface GatewayOptions extends Omit<EdgeOptions, 'hasher' | 'turn' | 'idleMs' | 'secureBytes'> {
   /** For tests. Default: a child process. */
   readonly hasher?: Hasher;
   /** Absent: no backups and no checkup. */

@@ -60,7 +60,8 @@ export class Gateway {
     this.#hooks = hooksOf(options);
     const ports = { hasher: this.#hasher, turn: setImmediate, secureBytes: randomBytes, hooks: this.#hooks };
     this.#outbound = new Outbound(options);
-    this.#edge = new Edge({ ...options, ...ports, outbound: this.#outbound });
+    const idleMs = (): number => performance.eventLoopUtilization().idle;
+    this.#edge = new Edge({ ...options, ...ports, idleMs, outbound: this.#outbound });
     const { counters, delivery, service } = this.#edge;
     const { cluster } = options.config;
     this.#auditLog = new AuditLog({ ...options, proposeOwn: service.proposeOwn });

@@ -109,6 +109,12 @@ export type ChangeNotice =
     ))
   | OwnChange;
 
+export interface Pong {
+  readonly ev: 'pong';
+  /** The node is crowded and has little CPU time to spare. */
+  readonly busy?: true;
+}
+
 export type NativeEvent =
   /** To every live session of everyone in the conversation, the sender's own included. */
   | ({ readonly ev: 'message' } & MessageEntry)
@@ -134,7 +140,7 @@ export type NativeEvent =
   | { readonly ev: 'presence'; readonly users: readonly UserEntry[]; readonly complete?: boolean }
   /** To who watches; good for five seconds. */
   | { readonly ev: 'typing'; readonly conversation: string; readonly user: string }
-  | { readonly ev: 'pong' }
+  | Pong
   /** The node closes this connection next. */
   | {
       readonly ev: 'closing';

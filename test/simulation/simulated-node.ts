@@ -149,6 +149,8 @@ export class SimulatedNode {
       random,
       logger: silentLogger,
       turn: (action) => this.#defer(action, bystanders > 0 ? CROWDED_TURN_MS : 0),
+      // Node 1 is always busy, the others never.
+      idleMs: () => (this.node === 1 ? 0 : clock.monotonicMs()),
       hasher: new InstantHasher(),
       secureBytes: (count) => Uint8Array.from({ length: count }, () => random.below(256)),
     });

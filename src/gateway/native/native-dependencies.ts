@@ -21,6 +21,8 @@ export interface NativeDependencies extends FrameWriterPorts {
   readonly cluster: () => ClusterFacts;
   /** The number of connections that clients are told. */
   readonly load: () => number;
+  /** Whether clients should postpone work that can wait. */
+  readonly isBusy: () => boolean;
   /** Time limit for the hello. Long, since clients keep one connection without it in reserve. */
   readonly helloMs: number;
   /** Runs the action after the events that are ready now. */

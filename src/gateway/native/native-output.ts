@@ -49,6 +49,10 @@ export class NativeOutput implements Sink {
     for (const part of encodeNative(frame)) this.#writer.answer(part);
   }
 
+  answerPing(): void {
+    this.answer(this.#dependencies.isBusy() ? { ev: 'pong', busy: true } : { ev: 'pong' });
+  }
+
   reply(correlation: Correlation, reply: Reply): void {
     if (this.isCompact && reply.kind === 'receipt' && reply.value.op === 'send' && 'n' in correlation) {
       this.#writer.answer({ n: correlation.n, ok: true, value: reply.value });

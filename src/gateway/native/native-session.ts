@@ -240,7 +240,7 @@ export class NativeSession {
         this.close('BAD_REQUEST', 'hello comes once.');
         return;
       case 'ping':
-        this.#output.answer({ ev: 'pong' });
+        this.#output.answerPing();
         return;
       case 'ack':
         this.#withReader((account) => this.#output.progress.acknowledged(account, request.index));

@@ -3,6 +3,7 @@ import { flushesPerTurn } from '../../../src/gateway/native/flush-queue.ts';
 import { crowdConnections } from '../../../src/gateway/native/load-notice.ts';
 import { startNodes, until } from '../../harness/gateway.ts';
 import { NativeClient, newSession } from '../../harness/native-client.ts';
+import { until as eventually } from '../../harness/until.ts';
 
 t.test(
   'native: a crowd that waited for one barrier is welcomed over several turns, writers first',
@@ -65,7 +66,7 @@ t.test('native: a crowded node that stops serves its clients until they have mov
   const { ann, standbys } = await crowdOn(node.httpPort);
   const drained = node.gateway.drain();
   t.match(await ann.next(({ ev }) => ev === 'closing'), { code: 'GOING_AWAY' });
-  await Promise.all(standbys.map(({ closed }) => closed));
+  await Promise.all(standbys.map((standby) => standby.closed()));
   await t.rejects(NativeClient.open(node.httpPort), { code: 'ECONNREFUSED' });
   t.match(await ann.change({ op: 'send', to: 'ann', text: 'still here' }), { ok: true });
   t.match(await ann.next(({ ev }) => ev === 'message'), { text: 'still here' });
@@ -85,4 +86,23 @@ t.test('native: a node does not drain with few clients, or while it leads', asyn
     await gateway.drain();
     await t.resolves(NativeClient.join(httpPort, `late${id}`));
   }
+});
+
+t.test('native: a pong says that the node is busy, but only to a crowd', async (t) => {
+  const { nodes, stop } = await startNodes(1);
+  t.teardown(stop);
+  const port = nodes[0]?.httpPort ?? 0;
+  const bob = await NativeClient.join(port, 'bob');
+  const pongAfter = (blockedMs: number) => {
+    // The node runs in this thread.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blockedMs);
+    bob.received.length = 0;
+    bob.send({ op: 'ping' });
+    return bob.next(({ ev }) => ev === 'pong');
+  };
+  await pongAfter(100);
+  t.strictSame(await pongAfter(100), { ev: 'pong' });
+  await crowdOn(port);
+  await t.resolves(eventually('busy', 20_000, async () => (await pongAfter(100)).busy === true));
+  await t.resolves(eventually('idle', 20_000, async () => (await pongAfter(0)).busy === undefined));
 });

@@ -101,6 +101,7 @@ async function createEdge(
     bus: engine.bus,
     view: engine.machine,
     store: engine.store,
+    idleMs: () => 0,
     files: await openTestFiles(engine),
     clock,
     random,
