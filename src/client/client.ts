@@ -213,7 +213,7 @@ export class Client extends ClientRequests {
 
   /** Number of the connected node. */
   get node(): number | null {
-    return this.#connector.node;
+    return this.#connector.active?.node ?? null;
   }
 
   /**
@@ -222,6 +222,11 @@ export class Client extends ClientRequests {
    */
   get crowd(): number {
     return this.#connector.crowd;
+  }
+
+  /** Pings the node. True if it is busy or answers late, and without a connection. */
+  async isCongested(): Promise<boolean> {
+    return (await this.#connector.active?.isCongested()) ?? true;
   }
 
   get session(): Session {

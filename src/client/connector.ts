@@ -71,9 +71,8 @@ export class Connector {
     this.#candidate = new Candidate({ ...options, standby, host, dial, inUse });
   }
 
-  /** Node number of the active connection. */
-  get node(): number | null {
-    return this.#active?.node ?? null;
+  get active(): Pick<Link, 'node' | 'isCongested'> | null {
+    return this.#active;
   }
 
   get crowd(): number {
@@ -142,7 +141,7 @@ export class Connector {
       if (this.#needsConnection()) this.#candidate.connect();
     }
     if (this.#leaderMove.isDue(now)) this.#moveToLeader(now);
-    this.#standby.work(this.#active?.server ?? null, this.#candidate.link !== null);
+    this.#standby.work(this.#active, this.#candidate.link !== null);
     return this.#nextDue();
   }
 

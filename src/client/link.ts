@@ -6,6 +6,7 @@ import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import { isCompactFrame, jsonOf, type Part, packCompact, unpackCompact } from '../protocol/compact-frames.ts';
 import type { NativeFrame, Welcome } from '../protocol/native.ts';
+import { CongestionCheck } from './congestion.ts';
 import type { Dialer, Socket } from './ports.ts';
 import type { Server } from './server-pool.ts';
 import { timings } from './timings.ts';
@@ -29,6 +30,8 @@ export class Link {
   /** Set once the client sends several messages at a time. Until then, people can read the frames. */
   #isCompact = false;
   #flushQueued = false;
+  #openingMs = 0;
+  #congestion: CongestionCheck | null = null;
   /** Monotonic time of the last frame received. */
   receivedMs: number;
   /** When the unanswered ping was sent; null when there is none. */
@@ -104,6 +107,16 @@ export class Link {
     this.flush();
   }
 
+  /** Asks the node with a ping. Only for an open connection that was welcomed. */
+  isCongested(): Promise<boolean> {
+    if (this.#congestion === null) {
+      this.#congestion = new CongestionCheck(this.pingedMs ?? this.#clock.monotonicMs(), this.#openingMs);
+      // A second ping would extend the deadline of the first.
+      if (this.pingedMs === null) this.ping();
+    }
+    return this.#congestion.result;
+  }
+
   setLeader(leader: number | null): void {
     this.leader = leader;
     if (leader !== null) this.leaderlessSinceMs = null;
@@ -151,9 +164,14 @@ export class Link {
   close(): void {
     if (this.#state === 'closed') return;
     this.flush();
+    this.#release();
+    this.#socket.close();
+  }
+
+  #release(): void {
     this.#state = 'closed';
     this.#outgoing = [];
-    this.#socket.close();
+    this.#congestion?.closed();
   }
 
   #sendFrame(parts: readonly string[]): void {
@@ -163,7 +181,8 @@ export class Link {
   #opened(): void {
     if (this.#state !== 'dialling') return;
     this.#state = 'open';
-    this.receivedMs = this.#clock.monotonicMs();
+    this.#openingMs = this.#clock.monotonicMs() - this.receivedMs;
+    this.receivedMs += this.#openingMs;
     this.#listener.opened(this);
     this.flush();
   }
@@ -179,14 +198,17 @@ export class Link {
       return;
     }
     for (const frame of frames) {
+      if (this.#congestion !== null && 'ev' in frame && frame.ev === 'pong') {
+        this.#congestion.answered(frame, this.receivedMs);
+        this.#congestion = null;
+      }
       if (this.#state === 'open') this.#listener.received(this, frame);
     }
   }
 
   #lost(reason: string): void {
     if (this.#state === 'closed') return;
-    this.#state = 'closed';
-    this.#outgoing = [];
+    this.#release();
     this.#listener.lost(this, reason);
   }
 }

@@ -3,7 +3,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/prng.ts';
 import type { Link } from './link.ts';
 import type { Server, ServerPool } from './server-pool.ts';
-import { timings } from './timings.ts';
+import { maxPostponements, timings } from './timings.ts';
 
 export interface StandbyOptions {
   readonly pool: ServerPool;
@@ -19,6 +19,9 @@ export class Standby {
   #link: Link | null = null;
   #openAtMs: number | null = null;
   #crowd = 0;
+  /** The planned opening is one of a crowd's, and waits while the active connection is congested. */
+  #isPaced = false;
+  #postponements = 0;
 
   constructor(options: StandbyOptions) {
     this.#options = options;
@@ -37,6 +40,7 @@ export class Standby {
     if (this.#openAtMs !== null) return;
     const { clock, random, wake } = this.#options;
     const { pause, spread } = timings.perConnectionMs;
+    this.#isPaced = crowd > 0;
     this.#openAtMs =
       clock.monotonicMs() + delayMs + crowd * pause + random.below(timings.standbyMs.spread + crowd * spread);
     wake(this.#openAtMs);
@@ -81,8 +85,8 @@ export class Standby {
     this.#openAtMs = null;
   }
 
-  /** `inUse`: the node of the active connection. `isMoving`: a candidate is being tried, and may need the standby's node. */
-  work(inUse: Server | null, isMoving: boolean): void {
+  /** `isMoving`: a candidate is being tried, and may need the standby's node. */
+  work(active: Link | null, isMoving: boolean): void {
     const { pool, clock, dial } = this.#options;
     const now = clock.monotonicMs();
     const link = this.#link;
@@ -92,7 +96,8 @@ export class Standby {
     }
     if (this.#openAtMs === null || this.#openAtMs > now) return;
     this.#openAtMs = null;
-    if (inUse === null) return;
+    if (active === null) return;
+    const inUse = active.server;
     if (this.#link?.server === inUse) this.close();
     if (this.#link !== null) return;
     if (isMoving) {
@@ -102,7 +107,22 @@ export class Standby {
     const choice = pool.choose(now, [inUse]);
     if (choice === undefined || choice.server === inUse) return;
     if (choice.delayMs > 0) this.plan(choice.delayMs);
-    else this.#link = dial(choice.server);
+    else if (this.#isPaced && this.#postponements < maxPostponements) void this.#pace(active);
+    else {
+      this.#postponements = 0;
+      this.#link = dial(choice.server);
+    }
+  }
+
+  async #pace(active: Link): Promise<void> {
+    if (await active.isCongested()) {
+      this.#postponements++;
+      this.plan();
+      return;
+    }
+    this.#isPaced = false;
+    this.#openAtMs = this.#options.clock.monotonicMs();
+    this.#options.wake(this.#openAtMs);
   }
 
   /** When to call `work` next. */

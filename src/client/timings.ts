@@ -31,6 +31,8 @@ export const timings = {
   drainMs: 50,
   standbyMs: { min: 50, spread: 50 },
   standbyRetryMs: 1_000,
+  /** Delay of a pong, beyond the round trip, from which a connection is congested. */
+  congestedMs: 25,
   /** After a subscription to presence has timed out. */
   watchRetryMs: 1_000,
   /** A connection that ends sooner counts as a failed attempt. */
@@ -39,8 +41,8 @@ export const timings = {
   avoidMs: 1_000,
   /**
    * For each connection of a crowded node. Timeouts are longer by `slack`, since clients that give up a busy node add handshakes to its
-   * work. Standby connections open after `pause`, within `spread`. After the loss of the node, idle clients come back within `return`,
-   * and subscribe to presence again after one to two times `watch`.
+   * work. Standby connections open, and pages load their lists, after `pause` and within `spread`. After the loss of the node, idle clients
+   * come back within `return`, and subscribe to presence again after one to two times `watch`.
    */
   perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25, watch: 1 },
   /** Share of `slack` for a client that waits for an answer. */
@@ -50,6 +52,9 @@ export const timings = {
   /** Multiple of `slack` for what may wait behind the whole crowd: a welcome, and the opening of a second connection. */
   queueSlackFactor: 4,
 } as const;
+
+/** Work is postponed for congestion at most this often, since a node may stay overloaded. */
+export const maxPostponements = 8;
 
 /** A crowd that arrives at once holds up the election and the heartbeats of the remaining nodes. */
 export function returnDelayMs(crowd: number, failures: number, random: Random): number {
