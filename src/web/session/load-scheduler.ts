@@ -1,6 +1,7 @@
 /** Decides when the page loads its lists (conversations, groups, threads, people): on every connection, and when they may be out of date. */
 
 import type { Timer } from '../../base/clock.ts';
+import { maxPostponements, timings } from '../../client/timings.ts';
 import type { PageClient } from './page-client.ts';
 import type { SessionPorts } from './ports.ts';
 
@@ -8,14 +9,9 @@ import type { SessionPorts } from './ports.ts';
 const retryMs = 10_000;
 /** A node that knows no leader for this long may be cut off. If it then catches up by a snapshot, it skips events. */
 const cutOffMs = 2_000;
-/**
- * For each connection of a crowded node, a load comes after `pause`, within `spread`. One takes the node several milliseconds, and the
- * messages of a crowd that has just returned must not wait for that.
- */
-const perConnectionMs = { pause: 4, spread: 20 };
 
 export interface LoadSchedulerOptions extends Pick<SessionPorts, 'clock' | 'random'> {
-  readonly client: Pick<PageClient, 'crowd' | 'failedReads'>;
+  readonly client: Pick<PageClient, 'crowd' | 'failedReads' | 'isCongested'>;
   /** Whether the page is usable without the load. */
   readonly mayWait: () => boolean;
   readonly load: () => Promise<void>;
@@ -63,12 +59,25 @@ export class LoadScheduler {
     return this.#options.client.failedReads > this.#knownFailures;
   }
 
-  #plan(leastMs: number): void {
+  #plan(leastMs: number, crowd = this.#crowd, postponements = 0): void {
     if (this.#timer !== null) return;
     const { clock, random } = this.#options;
-    const delayMs = this.#crowd * (perConnectionMs.pause + perConnectionMs.spread * random.fraction());
+    const { pause, spread } = timings.perConnectionMs;
+    const delayMs = crowd * (pause + spread * random.fraction());
     this.#isSpread = delayMs > 0;
-    this.#timer = clock.after(leastMs + delayMs, () => void this.#load());
+    this.#timer = clock.after(leastMs + delayMs, () => {
+      if (this.#isSpread && postponements < maxPostponements) void this.#pace(crowd, postponements);
+      else void this.#load();
+    });
+  }
+
+  /** A load takes the node several milliseconds, and the messages of a crowd must not wait for that. */
+  async #pace(crowd: number, postponements: number): Promise<void> {
+    const isCongested = await this.#options.client.isCongested();
+    if (this.#isStopped) return;
+    this.#timer = null;
+    if (isCongested) this.#plan(0, crowd, postponements + 1);
+    else await this.#load();
   }
 
   async #load(): Promise<void> {

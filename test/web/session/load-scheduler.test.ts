@@ -5,7 +5,7 @@ import { VirtualClock } from '../../harness/virtual-clock.ts';
 
 function openPage({ crowd = 0, mayWait = true, failingLoads = 0 }) {
   const clock = new VirtualClock();
-  const client = { crowd, failedReads: 0 };
+  const client = { crowd, failedReads: 0, isCongested: async () => false };
   let loads = 0;
   const load = async () => {
     if (loads++ < failingLoads) client.failedReads++;
@@ -33,8 +33,8 @@ t.test('loads: a page that leaves a crowd loads once and late, also if it moves 
   const { client, scheduler, loadsAfter } = openPage({ crowd: 1_000 });
   client.crowd = 0;
   scheduler.connected();
-  t.equal(await loadsAfter(3_999), 0);
-  t.equal(await loadsAfter(20_001), 1);
+  t.equal(await loadsAfter(1_499), 0);
+  t.equal(await loadsAfter(10_001), 1);
   scheduler.connected();
   t.equal(await loadsAfter(0), 2);
 });
@@ -55,3 +55,28 @@ t.test('loads: one that fails is repeated until it succeeds or the page closes',
   scheduler.stop();
   t.equal(await loadsAfter(600_000), 1);
 });
+
+t.test('loads: in a crowd, one waits while the node is congested, but not forever', async (t) => {
+  for (const lasts of [false, true]) {
+    const { client, loadsAfter } = openPage({ crowd: 1_000 });
+    client.isCongested = async () => true;
+    t.equal(await loadsAfter(12_000), 0);
+    client.isCongested = async () => lasts;
+    t.equal(await loadsAfter(lasts ? 92_000 : 11_500), 1);
+    t.equal(await loadsAfter(600_000), 1);
+  }
+});
+
+t.test(
+  'loads: during a check for congestion, a new connection adds none, and a stop cancels it',
+  async (t) => {
+    for (const action of ['connected', 'stop'] as const) {
+      const { client, scheduler, loadsAfter } = openPage({ crowd: 1_000 });
+      client.isCongested = async () => {
+        scheduler[action]();
+        return false;
+      };
+      t.equal(await loadsAfter(600_000), action === 'stop' ? 0 : 1);
+    }
+  },
+);
