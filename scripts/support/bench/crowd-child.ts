@@ -48,6 +48,8 @@ export interface CrowdReport {
   readonly notices: number;
   /** Attempts to connect, other than for a standby connection. */
   readonly dials: number;
+  /** Open ones, including standby connections. */
+  readonly connections: number;
   /** Since the last report: from `send` to the handler of each reader. */
   readonly latenciesMs: readonly number[];
 }
@@ -71,6 +73,7 @@ const counts = {
   reconnects: 0,
   notices: 0,
   dials: 0,
+  connections: 0,
   frames: 0,
   bytes: 0,
 };
@@ -164,9 +167,20 @@ function counting(dialer: Dialer): Dialer {
   return {
     ...dialer,
     dial(address, listener) {
+      let isOpen = false;
+      const setOpen = (value: boolean): void => {
+        counts.connections += Number(value) - Number(isOpen);
+        isOpen = value;
+      };
       const socket = dialer.dial(address, {
-        opened: () => listener.opened(),
-        closed: (reason) => listener.closed(reason),
+        opened() {
+          setOpen(true);
+          listener.opened();
+        },
+        closed(reason) {
+          setOpen(false);
+          listener.closed(reason);
+        },
         received(text) {
           counts.frames++;
           counts.bytes += text.length;
@@ -174,7 +188,10 @@ function counting(dialer: Dialer): Dialer {
         },
       });
       return {
-        close: () => socket.close(),
+        close() {
+          setOpen(false);
+          socket.close();
+        },
         send(text) {
           counts.frames++;
           counts.bytes += text.length;

@@ -89,6 +89,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       ...chat,
       ...notices,
       reconnectsBeforeKill: sumOf(await crowd.ask({ kind: 'report' }), 'reconnects'),
+      standbysBeforeKill: standbysOf(await crowd.ask({ kind: 'report' })),
       electionsBeforeKill,
     };
     // The crowd stays on its node, also if that no longer leads.
@@ -189,7 +190,7 @@ async function measureFailover(
   const returnMs = crowd.takeLatencies();
   // Clients now open standby connections, and pages load their lists.
   await delay(seconds * 1_000);
-  await crowd.ask({ kind: 'rest' });
+  const afterStandbys = standbysOf(await crowd.ask({ kind: 'rest' }));
   await crowd.until(
     'every message has reached its group',
     ({ sent, unconfirmed, deliveries }) => unconfirmed === 0 && deliveries === sent * groupMembers,
@@ -205,9 +206,16 @@ async function measureFailover(
     returnLoadCpuMs: Math.round(loadAfterMs - loadBeforeMs),
     afterP50Ms: Math.round(quantile(afterMs, 0.5)),
     afterP99Ms: Math.round(quantile(afterMs, 0.99)),
+    afterStandbys,
     mibSinceKill: Math.round(bytes / MIB),
     electionsAfterKill: (await cluster.leader()).term - term,
   };
+}
+
+function standbysOf(reports: readonly CrowdReport[]): number {
+  const byNode = reports.flatMap((report) => Object.entries(report.byNode));
+  const active = byNode.reduce((sum, [node, clients]) => sum + (node === '0' ? 0 : clients), 0);
+  return sumOf(reports, 'connections') - active;
 }
 
 function sumOf(
