@@ -14,6 +14,7 @@ import type { StateStore, StreamRecord } from '../store/state-store.ts';
 import { MinHeap } from './min-heap.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
 import { amendmentPushOf, nameOf, type PresentMessage, presentForms, readAttempts } from './present-form.ts';
+import type { RecentMessages } from './recent-messages.ts';
 import type { SharedReads, SharedStream } from './shared-reads.ts';
 
 /** Records held at once over all streams; at least one for each. */
@@ -36,6 +37,7 @@ export interface CatchUpPorts {
   readonly view: DeliveryView;
   readonly store: Pick<StateStore, 'readStream'>;
   readonly sharedReads?: SharedReads;
+  readonly recent?: RecentMessages;
   /** Waits a little. Records may reach the store shortly after their events. */
   readonly pause: () => Promise<void>;
 }
@@ -80,10 +82,9 @@ export async function* readMissed(
     Math.min(pageRecordsMax, Math.floor(heldRecords / Math.max(1, wanted.length))),
   );
   const heads = new MinHeap<Feed>((feed) => feed.page[feed.at]?.index ?? 0);
-  for (const { source, first, after } of wanted) {
-    const behind = after === null ? 1 : await firstAfter(ports, source, after);
-    const feed: Feed = { source, next: Math.max(first, behind), page: [], at: 0 };
-    if (await fill(ports, feed, pageRecords)) heads.push(feed);
+  for (const one of wanted) {
+    const feed = await openFeed(ports, one, pageRecords);
+    if (feed.page.length > 0) heads.push(feed);
   }
   for (let feed = heads.pop(); feed !== undefined; feed = heads.pop()) {
     const item = feed.page[feed.at];
@@ -105,6 +106,25 @@ interface Wanted {
   readonly source: Source;
   readonly first: number;
   readonly after: number | null;
+}
+
+/** With its first page. */
+async function openFeed(ports: CatchUpPorts, { source, first, after }: Wanted, limit: number): Promise<Feed> {
+  const recent =
+    after === null ? null : (ports.recent?.after(source.stream, after, source.last, limit) ?? null);
+  // The conversation may have been deleted while an earlier feed was opened.
+  if (recent !== null && ports.view.conversation(source.conversation) !== undefined) {
+    const least = Math.max(first, source.first());
+    const page = await itemsOf(
+      ports,
+      recent.filter(({ sequence }) => sequence >= least),
+    );
+    return { source, next: source.last + 1, page, at: 0 };
+  }
+  const behind = after === null ? 1 : await firstAfter(ports, source, after);
+  const feed: Feed = { source, next: Math.max(first, behind), page: [], at: 0 };
+  await fill(ports, feed, limit);
+  return feed;
 }
 
 function messageFeeds(ports: CatchUpPorts, account: AccountId, start: Start): readonly Wanted[] {
@@ -141,16 +161,17 @@ function messagesOf(ports: CatchUpPorts, { id, kind, lastSequence, lastIndex }: 
     first: () => ports.view.conversation(id)?.firstSequence ?? 1,
     last: lastSequence,
     indexOf: (sequence, record) => decodeMessage(id, sequence, record).index,
-    decode: async (records) => {
-      const sent = records.map(({ sequence, record }) => decodeMessage(id, sequence, record));
-      const present = await presentForms(ports, sent);
-      return present.map((one) => ({
-        kind: 'message',
-        index: one.message.index,
-        push: pushOf(ports.view, one),
-      }));
-    },
+    decode: (records) =>
+      itemsOf(
+        ports,
+        records.map(({ sequence, record }) => decodeMessage(id, sequence, record)),
+      ),
   };
+}
+
+async function itemsOf(ports: CatchUpPorts, sent: readonly Message[]): Promise<readonly Item[]> {
+  const present = await presentForms(ports, sent);
+  return present.map((one) => ({ kind: 'message', index: one.message.index, push: pushOf(ports.view, one) }));
 }
 
 function amendmentFeeds({ view }: CatchUpPorts, account: AccountId, after: number | null): readonly Wanted[] {

@@ -15,6 +15,7 @@ import { readMissed, type Start } from './catch-up.ts';
 import type { Hub, Subscriber } from './hub.ts';
 import type { AmendmentPush, DeliveryView, Push, Sink } from './ports.ts';
 import { withoutDeleted } from './present-form.ts';
+import type { RecentMessages } from './recent-messages.ts';
 import type { SharedReads } from './shared-reads.ts';
 
 /** Live events that may wait behind a full window. Beyond it they are read from the store. */
@@ -28,6 +29,7 @@ export interface OutboxPorts {
   readonly view: DeliveryView;
   readonly store: Pick<StateStore, 'readStream'>;
   readonly sharedReads?: SharedReads;
+  readonly recent?: RecentMessages;
   readonly clock: Clock;
 }
 

@@ -15,6 +15,7 @@ import { Acknowledger } from '../delivery/acknowledger.ts';
 import { Cursors } from '../delivery/cursors.ts';
 import { Hub } from '../delivery/hub.ts';
 import { Presence } from '../delivery/presence.ts';
+import { RecentMessages } from '../delivery/recent-messages.ts';
 import { SharedReads } from '../delivery/shared-reads.ts';
 import { Watchers } from '../delivery/watchers.ts';
 import type { Files } from '../files/files.ts';
@@ -102,11 +103,13 @@ export class Edge {
     const hub = new Hub(view, engine.status().appliedIndex, options.turn, clock);
     const presence = new Presence(clock, random, bus);
     const watchers = new Watchers({ clock, presence, view });
+    const recent = new RecentMessages();
     this.delivery = {
       hub,
       view,
       store,
       sharedReads: new SharedReads(store, clock),
+      recent,
       clock,
       cursors,
       acknowledger,
@@ -147,6 +150,7 @@ export class Edge {
     this.#unsubscribe = [
       engine.onApplied((applied) => {
         clusterClock.observe();
+        if (this.isCrowded) recent.add(applied.events);
         hub.publish(applied);
         options.search?.applied(applied.events);
       }),
