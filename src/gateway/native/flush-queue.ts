@@ -1,7 +1,7 @@
 /** A few milliseconds of writes over TLS. */
 export const flushesPerTurn = 64;
 
-interface Flushable {
+export interface Flushable {
   flush(): void;
 }
 
@@ -23,11 +23,6 @@ export class FlushQueue {
   add(connection: Flushable, isUrgent: boolean): void {
     (isUrgent ? this.#urgent : this.#waiting).push(connection);
     this.#schedule();
-  }
-
-  /** Waits in the queue like a connection that has something to write. Spreads other work over several turns. */
-  wait(isUrgent: boolean): Promise<void> {
-    return new Promise((flush) => this.add({ flush }, isUrgent));
   }
 
   #schedule(): void {

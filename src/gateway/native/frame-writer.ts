@@ -1,8 +1,6 @@
 /** Writes to one WebSocket. Objects written in one turn of the event loop share as few frames as possible. */
 import { KIB, limits } from '../../base/limits.ts';
 import type { Part } from '../../protocol/compact-frames.ts';
-import { encodeNative } from '../../protocol/native-codec.ts';
-import type { MessageEntry } from '../../protocol/requests.ts';
 import type { FlushQueue } from './flush-queue.ts';
 import type { FramePacker, PackedFrames } from './frame-packer.ts';
 import type { NativeSocket } from './native-socket.ts';
@@ -111,21 +109,5 @@ export class FrameWriter {
 
   #wake(): void {
     while (this.#waiting.length > 0) this.#waiting.shift()?.();
-  }
-}
-
-/** Writes each page of a conversation once the reader has taken the one before. */
-export async function writePages(
-  writer: FrameWriter,
-  head: { readonly q: number; readonly stale?: true },
-  pages: AsyncIterable<readonly MessageEntry[]>,
-): Promise<void> {
-  for await (const messages of pages) {
-    const value = { op: 'history', messages } as const;
-    for (const part of encodeNative({ ...head, ok: true, value, more: true })) writer.write(part);
-    if (!(await writer.drained())) return;
-  }
-  for (const part of encodeNative({ ...head, ok: true, value: { op: 'history', messages: [] } })) {
-    writer.write(part);
   }
 }

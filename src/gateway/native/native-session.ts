@@ -10,23 +10,25 @@ import { isCompactFrame } from '../../protocol/compact-frames.ts';
 import type { Correlation, Hello, NumberedRequest, QueryRequest } from '../../protocol/native.ts';
 import { nativeVersion } from '../../protocol/native.ts';
 import { type NativeInput, parseNative } from '../../protocol/native-codec.ts';
-import { isListRead, type ListRequest } from '../../protocol/request-kinds.ts';
+import { isListRead } from '../../protocol/request-kinds.ts';
 import type { Reply, Success } from '../../protocol/requests.ts';
 import type { Admission } from '../connections/address-limits.ts';
 import { ConnectionContext } from '../connections/context.ts';
 import { refusalText } from '../connections/refusals.ts';
 import { Subscription } from '../connections/subscription.ts';
-import { readRejection, rejection } from '../requests/replies.ts';
+import { rejection } from '../requests/replies.ts';
 import { identityOf, scopeFault } from '../requests/scopes.ts';
 import { hashSecret, isSameSecret } from '../secrets/identifiers.ts';
-import { FrameWriter, writePages } from './frame-writer.ts';
+import type { Flushable } from './flush-queue.ts';
+import { FrameWriter } from './frame-writer.ts';
 import { InFlightLimit } from './in-flight-limit.ts';
 import { crowdConnections } from './load-notice.ts';
 import type { NativeDependencies } from './native-dependencies.ts';
-import { type ClosingCode, causeOf, closeCodeOf, EventHints, staleMarkOf, textOf } from './native-frames.ts';
+import { type ClosingCode, closeCodeOf, EventHints, textOf } from './native-frames.ts';
 import { NativeOutput } from './native-output.ts';
 import type { NativeSocket } from './native-socket.ts';
 import { NativeWatch } from './native-watch.ts';
+import { replyInPages } from './paged-replies.ts';
 
 /** Time limit for the closing handshake. */
 const closeMs = 2_000;
@@ -48,6 +50,8 @@ export class NativeSession {
   #unwatchSession: (() => void) | null = null;
   /** Requests and replies that wait for the welcome. */
   #early: (() => void)[] = [];
+  /** Set while the welcome waits behind the idle clients of a crowd. A request moves it ahead of them. */
+  #idleWelcome: Flushable | null = null;
   /** The account whose connection is counted: a guest's is deleted after its last connection. */
   #held: AccountId | null = null;
   readonly #inFlight = new InFlightLimit(limits.inFlightPerSession);
@@ -142,6 +146,8 @@ export class NativeSession {
 
   /** Messages of a known session are proposed at once, since `apply` checks the session again: a failover saves a round trip. */
   #handleEarly(input: NativeInput): void {
+    if (this.#idleWelcome !== null) this.#dependencies.flushes.add(this.#idleWelcome, true);
+    this.#idleWelcome = null;
     const isMessage = input.kind === 'request' && input.request.op === 'send';
     if (isMessage && this.#early.length === 0 && this.#context.identity !== null) {
       this.#run(input);
@@ -164,7 +170,7 @@ export class NativeSession {
     this.#context = new ConnectionContext(hello.session, this.#context.address);
     this.#secretHash = hashSecret(hello.secret);
     this.#identify(hello);
-    const { service, counters, flushes } = this.#dependencies;
+    const { service, counters } = this.#dependencies;
     const isCrowded = (): boolean => counters.nativeConnections >= crowdConnections;
     try {
       // Learns of sessions that ended on another node.
@@ -173,13 +179,18 @@ export class NativeSession {
       this.close(error instanceof CodedError ? error.code : 'INTERNAL');
       return;
     }
-    // All clients that arrive during an election get here at once. Welcoming thousands in one turn would delay the heartbeats.
-    if (isCrowded()) await flushes.wait(this.#hasRequests);
+    if (isCrowded()) await this.#waitForTurn();
     if (!this.#closed) this.#welcome(hello);
   }
 
-  get #hasRequests(): boolean {
-    return this.#early.length > 0 || !this.#inFlight.isIdle;
+  /** All clients that arrive during an election pass their barrier at once. Welcoming thousands in one turn would delay the heartbeats. */
+  async #waitForTurn(): Promise<void> {
+    const hasRequests = this.#early.length > 0 || !this.#inFlight.isIdle;
+    await new Promise<void>((flush) => {
+      this.#dependencies.flushes.add({ flush }, hasRequests);
+      if (!hasRequests) this.#idleWelcome = { flush };
+    });
+    this.#idleWelcome = null;
   }
 
   get #closed(): boolean {
@@ -261,12 +272,11 @@ export class NativeSession {
       this.#reply(correlation, rejection('TOO_MANY_IN_FLIGHT'));
       return;
     }
-    if (request.op === 'history') {
-      void this.#askHistory(request);
-      return;
-    }
-    if ('q' in request && isListRead(request)) {
-      void this.#askList(request.q, request);
+    if ('q' in request && (request.op === 'history' || isListRead(request))) {
+      const connection = { context: this.#context, writer: this.#writer, output: this.#output };
+      void replyInPages(this.#dependencies, connection, request, (reply) =>
+        this.#reply(correlation, reply),
+      ).then(() => this.#inFlight.end());
       return;
     }
     const numbering = 'n' in request ? this.#numbering(request) : null;
@@ -295,34 +305,6 @@ export class NativeSession {
 
   #numbering({ n, low }: NumberedRequest): Numbering {
     return { session: this.#context.session ?? '', secretHash: this.#secretHash, sequence: n, lowest: low };
-  }
-
-  /** Replies in pages, each sent when the client has read the one before. */
-  async #askHistory(request: Extract<QueryRequest, { op: 'history' }>): Promise<void> {
-    // A running login decides what the session may read.
-    if (this.#context.identityChange !== null) await this.#context.identityChange;
-    const { q } = request;
-    const pages = await this.#dependencies.service.historyPages(this.#context, request);
-    if ('kind' in pages) this.#reply({ q }, pages);
-    else
-      await writePages(this.#writer, { q, ...staleMarkOf(request) }, pages).catch((error: unknown) =>
-        this.#failed(q, error),
-      );
-    this.#inFlight.end();
-  }
-
-  /** Replies in pages, like `#askHistory`. A short list is a single reply. */
-  async #askList(q: number, request: ListRequest): Promise<void> {
-    for await (const { reply, more } of this.#dependencies.service.listReplies(this.#context, request)) {
-      if (!more) this.#reply({ q }, reply);
-      else if (!(await this.#output.replyInPart(q, reply))) break;
-    }
-    this.#inFlight.end();
-  }
-
-  #failed(q: number, error: unknown): void {
-    this.#dependencies.logger.error({ cause: causeOf(error) }, 'a conversation cannot be read');
-    this.#reply({ q }, readRejection(error));
   }
 
   #hold(): void {

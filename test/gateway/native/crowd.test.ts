@@ -42,8 +42,12 @@ t.test(
 
     const welcomed = () => crowd.filter(({ received }) => received.some(({ ev }) => ev === 'welcome')).length;
     for (const resolve of waiting) resolve();
+    // Arrives when its welcome is already at the end of the queue.
+    const late = crowd[crowdConnections];
+    late?.send({ op: 'ping' });
     t.match(await writer.next(({ n }) => n === 3), { ok: true });
-    t.ok(welcomed() < crowdConnections - flushesPerTurn, 'the last to come is answered before many others');
+    await late?.next(({ ev }) => ev === 'welcome');
+    t.ok(welcomed() < crowdConnections - flushesPerTurn, 'the last two are answered before many others');
     await Promise.all(crowd.map((client) => client.next(({ ev }) => ev === 'welcome')));
   },
 );

@@ -1,0 +1,60 @@
+/** Replies to long reads in pages, each sent when the client has read the one before. */
+
+import type { QueryRequest } from '../../protocol/native.ts';
+import { encodeNative } from '../../protocol/native-codec.ts';
+import type { ListRequest } from '../../protocol/request-kinds.ts';
+import type { MessageEntry, Reply } from '../../protocol/requests.ts';
+import type { ConnectionContext } from '../connections/context.ts';
+import { readRejection } from '../requests/replies.ts';
+import type { FrameWriter } from './frame-writer.ts';
+import type { NativeDependencies } from './native-dependencies.ts';
+import { causeOf, staleMarkOf } from './native-frames.ts';
+import type { NativeOutput } from './native-output.ts';
+
+interface Connection {
+  readonly context: ConnectionContext;
+  readonly writer: FrameWriter;
+  readonly output: NativeOutput;
+}
+
+/** `finish` writes a rejection, or the last page of a list. */
+export async function replyInPages(
+  { service, logger }: NativeDependencies,
+  { context, writer, output }: Connection,
+  request: Extract<QueryRequest, { op: 'history' }> | (ListRequest & { readonly q: number }),
+  finish: (reply: Reply) => void,
+): Promise<void> {
+  const { q } = request;
+  if (request.op !== 'history') {
+    for await (const { reply, more } of service.listReplies(context, request)) {
+      if (!more) finish(reply);
+      else if (!(await output.replyInPart(q, reply))) break;
+    }
+    return;
+  }
+  // A running login decides what the session may read.
+  if (context.identityChange !== null) await context.identityChange;
+  const pages = await service.historyPages(context, request);
+  if ('kind' in pages) return finish(pages);
+  try {
+    await writePages(writer, { q, ...staleMarkOf(request) }, pages);
+  } catch (error) {
+    logger.error({ cause: causeOf(error) }, 'a conversation cannot be read');
+    finish(readRejection(error));
+  }
+}
+
+async function writePages(
+  writer: FrameWriter,
+  head: { readonly q: number; readonly stale?: true },
+  pages: AsyncIterable<readonly MessageEntry[]>,
+): Promise<void> {
+  for await (const messages of pages) {
+    const value = { op: 'history', messages } as const;
+    for (const part of encodeNative({ ...head, ok: true, value, more: true })) writer.write(part);
+    if (!(await writer.drained())) return;
+  }
+  for (const part of encodeNative({ ...head, ok: true, value: { op: 'history', messages: [] } })) {
+    writer.write(part);
+  }
+}
