@@ -24,6 +24,7 @@ export class Candidate {
   readonly #options: CandidateOptions;
   #link: Link | null = null;
   #connectAtMs: number | null = null;
+  #isHurried = false;
   #isClosed = false;
 
   constructor(options: CandidateOptions) {
@@ -64,6 +65,17 @@ export class Candidate {
     else this.plan(clock.monotonicMs() + returnDelayMs(this.crowd, failures, random));
   }
 
+  /** A client whose user writes during a failover goes ahead of the idle crowd, once: all readers of the message wait for it. */
+  hurryForMessage(): void {
+    const { host, inUse } = this.#options;
+    if (inUse() !== null) this.#isHurried = false;
+    else if (this.crowd > 0 && !this.#isHurried && host.hasUnsentMessage()) {
+      this.#isHurried = true;
+      if (this.#link === null) this.connect();
+      else if (this.#link.isOpen) this.#link.ping();
+    }
+  }
+
   plan(atMs: number): void {
     this.#connectAtMs = atMs;
     this.#options.host.wake(atMs);
@@ -82,6 +94,8 @@ export class Candidate {
   sendHello(link: Link): void {
     const { host, inUse } = this.#options;
     link.sendHello([host.hello(), ...(inUse() === null ? host.interrupted() : [])], host.loginCount());
+    // A node first welcomes those who have sent any request after their hello.
+    if (this.#isHurried) link.ping();
   }
 
   /** Hands the connection over: it is no longer the candidate. */

@@ -321,6 +321,7 @@ export class Client extends ClientRequests {
       status: (status) => this.#statusListeners.emit(status),
       waitingSinceMs: () => this.#queue.oldestSentMs(),
       hasRequests: () => this.#queue.size > 0,
+      hasUnsentMessage: () => this.#queue.hasUnsentMessage,
       wake: (atMs) => this.#wake(atMs),
     };
   }

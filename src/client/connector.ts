@@ -132,6 +132,7 @@ export class Connector {
     if (this.#closed) return null;
     const now = this.#clock.monotonicMs();
     this.#checkCandidate(now);
+    this.#candidate.hurryForMessage();
     this.#draining.work(now);
     if (this.#active !== null) this.#checkAlive(this.#active, now, isLate);
     if (this.#active !== null) this.#checkLeaderless(this.#active, now);

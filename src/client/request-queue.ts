@@ -116,6 +116,10 @@ export class RequestQueue {
     return this.#unsentCount + this.#changes.size + this.#reads.size;
   }
 
+  get hasUnsentMessage(): boolean {
+    return this.#unsentRequests.some(({ request }, at) => at >= this.#unsentHead && request.op === 'send');
+  }
+
   /** Whether any change has a number. Before anything is sent, that is one of an earlier process. */
   get hasNumbered(): boolean {
     return this.#changes.size > 0;

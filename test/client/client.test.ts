@@ -525,6 +525,32 @@ for (const [what, sends, welcomeMs, waits] of [
   });
 }
 
+for (const [when, waitMs] of [
+  ['before', 5],
+  ['after', 3_000],
+] as const) {
+  t.test(`client: in a crowd, asks to go first for a message written ${when} its hello`, async (t) => {
+    const { clock, cluster, client } = await loggedIn();
+    cluster.tellUser('ann', { ev: 'load', connections: 8_192 });
+    await clock.advance(10);
+    cluster.kill(1);
+    const from = cluster.heard.length;
+    const heardAfter = async (delayMs: number) => {
+      await clock.advance(delayMs);
+      return cluster.heard.slice(from).map(({ request }) => request.op);
+    };
+    await clock.advance(waitMs);
+    void client.request({ op: 'users' });
+    t.strictSame(await heardAfter(60), when === 'before' ? [] : ['hello'], 'not for a read');
+    const sent = client.send('bob', 'hi');
+    t.strictSame(await heardAfter(60), ['hello', 'ping']);
+    t.strictSame(await heardAfter(1_000), ['hello', 'ping'], 'once');
+    cluster.setLeader(2);
+    await clock.advance(100);
+    t.match(await sent, { kind: 'receipt' });
+  });
+}
+
 t.test('client: in a crowd, acknowledges messages of groups late and direct ones at once', async (t) => {
   const { clock, cluster, client } = await loggedIn();
   client.onMessage(() => undefined);

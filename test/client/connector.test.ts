@@ -9,6 +9,7 @@ import { VirtualClock } from '../harness/virtual-clock.ts';
 const quiet: ConnectorHost = {
   hello: () => '{"op":"hello"}',
   interrupted: () => [],
+  hasUnsentMessage: () => false,
   loginCount: () => 0,
   welcomed: () => undefined,
   disconnected: () => undefined,
