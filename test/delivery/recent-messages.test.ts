@@ -28,6 +28,7 @@ function openWorld() {
   return {
     world,
     state,
+    recent,
     withRecent: (index: number) => read(index, { recent }),
     fromStore: (index: number) => read(index, {}),
   };
@@ -102,4 +103,18 @@ t.test('recent messages: replace the store for up to a page, until newer ones di
   fill(0.1 * maxRecentBytes);
   const { pushes, reads } = await withRecent(latest - 1);
   t.strictSame([pushes.length, reads > 0], [1, true]);
+});
+
+t.test('recent messages: one that arrives during a read does not hide a gap', async (t) => {
+  const { world, state, recent } = openWorld();
+  for (const isRecording of [true, false, true, true]) {
+    state.isRecording = isRecording;
+    world.send(0, toGroup, 'x');
+    world.apply();
+  }
+  const after = (seen: number, last: number) => {
+    const { conversation = '', index = 0 } = state.sent[seen - 1] ?? {};
+    return recent.after(conversation, index, last, 64)?.map(({ sequence }) => sequence);
+  };
+  t.strictSame([after(1, 3), after(3, 4)], [undefined, [4]]);
 });

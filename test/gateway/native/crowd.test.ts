@@ -41,7 +41,11 @@ t.test(
     );
 
     const welcomed = () => crowd.filter(({ received }) => received.some(({ ev }) => ev === 'welcome')).length;
-    for (const resolve of waiting) resolve();
+    for (const resolve of waiting) {
+      resolve();
+      // Keeps the order: a patient barrier takes fewer microtasks than the others.
+      await Promise.resolve();
+    }
     // Arrives when its welcome is already at the end of the queue.
     const late = crowd[crowdConnections];
     late?.send({ op: 'ping' });
