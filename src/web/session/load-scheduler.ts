@@ -9,6 +9,11 @@ import type { SessionPorts } from './ports.ts';
 const retryMs = 10_000;
 /** A node that knows no leader for this long may be cut off. If it then catches up by a snapshot, it skips events. */
 const cutOffMs = 2_000;
+/**
+ * For each connection of a crowded node, the first attempt comes after `pause`, within `spread`. The pause outlasts a gradual stop of
+ * that node, whose congestion a ping to the page's new node does not show.
+ */
+const firstPerConnectionMs = { pause: timings.perConnectionMs.stop, spread: 20 };
 
 export interface LoadSchedulerOptions extends Pick<SessionPorts, 'clock' | 'random'> {
   readonly client: Pick<PageClient, 'crowd' | 'failedReads' | 'isCongested'>;
@@ -62,7 +67,7 @@ export class LoadScheduler {
   #plan(leastMs: number, crowd = this.#crowd, postponements = 0): void {
     if (this.#timer !== null) return;
     const { clock, random } = this.#options;
-    const { pause, spread } = timings.perConnectionMs;
+    const { pause, spread } = postponements === 0 ? firstPerConnectionMs : timings.perConnectionMs;
     const delayMs = crowd * (pause + spread * random.fraction());
     this.#isSpread = delayMs > 0;
     this.#timer = clock.after(leastMs + delayMs, () => {

@@ -1,9 +1,10 @@
 import t from 'tap';
 import { seededRandom } from '../../../src/base/prng.ts';
+import { drainTimings } from '../../../src/gateway/native/crowd-drain.ts';
 import { LoadScheduler } from '../../../src/web/session/load-scheduler.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
 
-function openPage({ crowd = 0, mayWait = true, failingLoads = 0 }) {
+function openPage({ crowd = 0, mayWait = true, failingLoads = 0, seed = 1 }) {
   const clock = new VirtualClock();
   const client = { crowd, failedReads: 0, isCongested: async () => false };
   let loads = 0;
@@ -13,7 +14,7 @@ function openPage({ crowd = 0, mayWait = true, failingLoads = 0 }) {
   const scheduler = new LoadScheduler({
     client,
     clock,
-    random: seededRandom(1),
+    random: seededRandom(seed),
     mayWait: () => mayWait,
     load,
   });
@@ -33,10 +34,18 @@ t.test('loads: a page that leaves a crowd loads once and late, also if it moves 
   const { client, scheduler, loadsAfter } = openPage({ crowd: 1_000 });
   client.crowd = 0;
   scheduler.connected();
-  t.equal(await loadsAfter(1_499), 0);
-  t.equal(await loadsAfter(10_001), 1);
+  t.equal(await loadsAfter(4_000), 0);
+  t.equal(await loadsAfter(20_000), 1);
   scheduler.connected();
   t.equal(await loadsAfter(0), 2);
+});
+
+t.test('loads: no page of a crowd loads before a gradual stop has moved them all', async (t) => {
+  const crowd = 1_000;
+  let loads = 0;
+  for (let seed = 1; seed <= 100; seed++)
+    loads += await openPage({ crowd, seed }).loadsAfter(crowd * drainTimings.perClientMs - 1);
+  t.equal(loads, 0);
 });
 
 t.test('loads: a new leader causes one after a read has failed', async (t) => {
@@ -60,7 +69,7 @@ t.test('loads: in a crowd, one waits while the node is congested, but not foreve
   for (const lasts of [false, true]) {
     const { client, loadsAfter } = openPage({ crowd: 1_000 });
     client.isCongested = async () => true;
-    t.equal(await loadsAfter(12_000), 0);
+    t.equal(await loadsAfter(24_000), 0);
     client.isCongested = async () => lasts;
     t.equal(await loadsAfter(lasts ? 92_000 : 11_500), 1);
     t.equal(await loadsAfter(600_000), 1);
