@@ -10,8 +10,8 @@ const retryMs = 10_000;
 /** A node that knows no leader for this long may be cut off. If it then catches up by a snapshot, it skips events. */
 const cutOffMs = 2_000;
 /**
- * For each connection of a crowded node, the first attempt comes after `pause`, within `spread`. The pause outlasts a gradual stop of
- * that node, whose congestion a ping to the page's new node does not show.
+ * For each connection of a crowded node, the first attempt comes after `pause`, within `spread`. The pause is about as long as a gradual
+ * stop of that node, whose congestion a ping to the page's new node does not show.
  */
 const firstPerConnectionMs = { pause: timings.perConnectionMs.stop, spread: 20 };
 
