@@ -42,10 +42,9 @@ export const timings = {
   /**
    * For each connection of a crowded node. Timeouts are longer by `slack`, since clients that give up a busy node add handshakes to its
    * work. Standby connections open, and postponed work is tried again, after `pause` and within `spread`. After the loss of the node, idle
-   * clients come back within `return`, and subscribe to presence again after one to two times `watch`. A node that stops moves its clients
-   * within `stop`.
+   * clients come back within `return`, and subscribe to presence again after one to two times `watch`.
    */
-  perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25, watch: 1, stop: 4 },
+  perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25, watch: 1 },
   /** Share of `slack` for a client that waits for an answer. */
   busySlackShare: 0.1,
   /** Multiple of `slack` for `silentMs`, which counts from the ping: above 1, since an idle client waits that long for the pong. */

@@ -13,7 +13,7 @@ const cutOffMs = 2_000;
  * For each connection of a crowded node, the first attempt comes after `pause`, within `spread`. The pause is about as long as a gradual
  * stop of that node, whose congestion a ping to the page's new node does not show.
  */
-const firstPerConnectionMs = { pause: timings.perConnectionMs.stop, spread: 20 };
+const firstPerConnectionMs = { pause: 4, spread: 20 };
 
 export interface LoadSchedulerOptions extends Pick<SessionPorts, 'clock' | 'random'> {
   readonly client: Pick<PageClient, 'crowd' | 'failedReads' | 'isCongested'>;

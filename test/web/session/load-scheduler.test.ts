@@ -40,7 +40,7 @@ t.test('loads: a page that leaves a crowd loads once and late, also if it moves 
   t.equal(await loadsAfter(0), 2);
 });
 
-t.test('loads: no page of a crowd loads before a gradual stop has moved them all', async (t) => {
+t.test('loads: every page waits as long as a gradual stop of the announced crowd takes', async (t) => {
   const crowd = 1_000;
   let loads = 0;
   for (let seed = 1; seed <= 100; seed++)
