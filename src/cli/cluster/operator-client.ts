@@ -40,6 +40,8 @@ export class OperatorClient {
   readonly #key: Uint8Array;
   readonly #http: HttpCaller;
   #addresses: readonly ServerAddress[];
+  /** The node that served the last request which any node could have served. */
+  #preferred: ServerAddress | undefined;
   /** Reason of the last failure, by address. */
   readonly #failures = new Map<string, string>();
 
@@ -57,20 +59,20 @@ export class OperatorClient {
 
   /** For requests that may be repeated: reads, and changes with a tag. */
   async ask(request: OperatorRequest): Promise<Answer> {
-    const addresses = request.only === undefined ? this.#addresses : [request.only];
-    const answered = await Promise.all(addresses.map((address) => this.#hello(address)));
-    const found = answered.flatMap((node) => (node === null ? [] : [node]));
-    found.sort((a, b) => Number(a.node === request.last) - Number(b.node === request.last));
-    let outcome: Answer = this.#unreachable();
-    for (const node of found) {
+    let outcome: Answer | null = null;
+    for await (const node of this.#nodesFor(request)) {
       const answer = await this.#askNode(node, request);
-      if (answer.kind === 'done') return answer;
+      if (answer.kind === 'done') {
+        if (request.only === undefined) this.#preferred = node.address;
+        return answer;
+      }
       // The change may have happened already, so a later refusal proves nothing.
-      if (outcome.kind === 'unknown') continue;
+      if (outcome?.kind === 'unknown') continue;
       if (answer.kind === 'refused' && answer.code !== 'UNAVAILABLE') return answer;
       outcome = answer;
     }
-    return outcome.kind === 'refused' ? { kind: 'unreachable', text: outcome.text } : outcome;
+    if (outcome?.kind === 'refused') return { kind: 'unreachable', text: outcome.text };
+    return outcome ?? this.#unreachable();
   }
 
   /** Streams a long answer from the first node that gives one. Null: complete. */
@@ -78,15 +80,29 @@ export class OperatorClient {
     path: string,
     receive: (pieces: AsyncIterable<Uint8Array>) => Promise<void>,
   ): Promise<Exclude<Answer, { kind: 'done' }> | null> {
-    const answered = await Promise.all(this.#addresses.map((address) => this.#hello(address)));
-    let refusal: Exclude<Answer, { kind: 'done' }> = this.#unreachable();
-    for (const found of answered) {
-      if (found === null) continue;
-      const answer = await this.#askNode(found, { method: 'GET', path }, receive);
+    const request = { method: 'GET', path } as const;
+    let refusal: Exclude<Answer, { kind: 'done' }> | null = null;
+    for await (const node of this.#nodesFor(request)) {
+      const answer = await this.#askNode(node, request, receive);
       if (answer.kind === 'done') return null;
       refusal = answer;
     }
-    return refusal;
+    return refusal ?? this.#unreachable();
+  }
+
+  /** Contacts the others only if the preferred node fails: a silent machine would cost every request a timeout. */
+  async *#nodesFor({ only, last }: OperatorRequest): AsyncGenerator<Found> {
+    const first = only ?? (last === undefined ? this.#preferred : undefined);
+    if (first !== undefined) yield* await this.#greet([first]);
+    if (only !== undefined) return;
+    const others = await this.#greet(this.#addresses.filter((address) => address !== first));
+    yield* others.sort((a, b) => Number(a.node === last) - Number(b.node === last));
+  }
+
+  /** Those that answer. */
+  async #greet(addresses: readonly ServerAddress[]): Promise<Found[]> {
+    const answered = await Promise.all(addresses.map((address) => this.#hello(address)));
+    return answered.filter((node) => node !== null);
   }
 
   async #askNode(found: Found, request: OperatorRequest, receive?: HttpRequest['receive']): Promise<Answer> {

@@ -90,6 +90,36 @@ t.test('operators: send the same request to the next node when one cannot serve'
   );
 });
 
+t.test('operators: stay with the node that serves, and contact the others only when it fails', async (t) => {
+  let serving = [2];
+  const nodes = await Promise.all(
+    [1, 2, 3].map((id) =>
+      fakeNode(t, id, (response) => (serving.includes(id) ? replies(200, id) : unavailable)(response)),
+    ),
+  );
+  const addresses = nodes.map(({ address }) => address);
+  const contacted = new Set<number>();
+  const client = new OperatorClient(addresses, key, {
+    call(address, sent) {
+      contacted.add(addresses.indexOf(address) + 1);
+      return httpCaller.call(address, sent);
+    },
+  });
+  const ask = async (more = {}) => {
+    contacted.clear();
+    const answer = await client.ask({ ...request, ...more });
+    return { by: answer.kind === 'done' ? answer.value : null, contacted: [...contacted] };
+  };
+  t.strictSame(await ask(), { by: 2, contacted: [1, 2, 3] });
+  t.strictSame(await ask(), { by: 2, contacted: [2] });
+  serving = [3];
+  t.strictSame(await ask(), { by: 3, contacted: [2, 1, 3] });
+  serving = [1, 2, 3];
+  t.strictSame(await ask({ only: addresses[1] }), { by: 2, contacted: [2] });
+  t.strictSame(await ask(), { by: 3, contacted: [3] });
+  t.strictSame(await ask({ last: 3 }), { by: 1, contacted: [1, 2, 3] });
+});
+
 t.test('operators: accept a rejection as final, and ask the node to be removed last', async (t) => {
   const refusing = await fakeNode(t, 1, replies(409, { code: 'LAST_VOTER', text: 'the last one' }));
   const going = await fakeNode(t, 2, replies(200, { status: 'done' }));
