@@ -4,6 +4,7 @@
  */
 
 import { groupMark, lobbyName } from '../base/addresses.ts';
+import { MinHeap } from '../base/min-heap.ts';
 import { decodeAmendment } from '../chat/codecs/amendment-codec.ts';
 import { decodeMessage } from '../chat/codecs/message-codec.ts';
 import { amendmentStream } from '../chat/conversations/amendments.ts';
@@ -11,7 +12,6 @@ import type { Amendment } from '../chat/vocabulary/amendment-types.ts';
 import type { AccountId, ConversationId, Message } from '../chat/vocabulary/types.ts';
 import type { ConversationView } from '../chat/vocabulary/view.ts';
 import type { StateStore, StreamRecord } from '../store/state-store.ts';
-import { MinHeap } from './min-heap.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
 import { amendmentPushOf, nameOf, type PresentMessage, presentForms, readAttempts } from './present-form.ts';
 import type { RecentMessages } from './recent-messages.ts';
@@ -81,7 +81,8 @@ export async function* readMissed(
     1,
     Math.min(pageRecordsMax, Math.floor(heldRecords / Math.max(1, wanted.length))),
   );
-  const heads = new MinHeap<Feed>((feed) => feed.page[feed.at]?.index ?? 0);
+  const nextIndex = (feed: Feed): number => feed.page[feed.at]?.index ?? 0;
+  const heads = new MinHeap<Feed>((a, b) => nextIndex(a) - nextIndex(b));
   for (const one of wanted) {
     const feed = await openFeed(ports, one, pageRecords);
     if (feed.page.length > 0) heads.push(feed);

@@ -12,6 +12,7 @@ import { RecordQueue } from './record-queue.ts';
 import type { Report } from './report.ts';
 import type { Target } from './target.ts';
 import type { PlannedAccount } from './writer/account-plan.ts';
+import { DiskSorter } from './writer/disk-sorter.ts';
 import { History } from './writer/history.ts';
 import { type Choices, Directory } from './writer/job.ts';
 import { ScratchDatabase } from './writer/scratch-database.ts';
@@ -70,7 +71,8 @@ async function importForeign(
   const { input, times, choices, target, report, observer } = options;
   const database = new ScratchDatabase(join(input.options.scratch, 'spool'));
   try {
-    const spool = new Spool(database, report, (messages) => observer.progress(messages, null));
+    const sorter = new DiskSorter(join(input.options.scratch, 'messages'));
+    const spool = new Spool(database, sorter, report, (messages) => observer.progress(messages, null));
     const precision = await reader.read(files, { input, sink: spool, times, report });
     spool.complete();
     observer.found(reader.title, {

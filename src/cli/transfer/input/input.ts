@@ -8,6 +8,7 @@ import { gunzipped, tarEntries } from './archives.ts';
 import { type Bytes, FileList, type InputFile, type ListedFile } from './file-list.ts';
 import { localBytes } from './local-bytes.ts';
 import { PackedJson } from './packed-json.ts';
+import { scratchError } from './scratch-error.ts';
 import { unzipped, type ZipPlace, zipEntries } from './zip.ts';
 
 export type { Bytes, InputFile };
@@ -134,7 +135,9 @@ export class Input {
   async stash(pieces: Bytes | Iterable<Uint8Array>): Promise<StashedRange> {
     const start = this.#stashedBytes;
     for await (const piece of pieces) {
-      await appendFile(this.#stashPath, piece);
+      await appendFile(this.#stashPath, piece).catch((error: unknown) => {
+        throw scratchError(this.#stashPath, error);
+      });
       this.#stashedBytes += piece.length;
     }
     return [start, this.#stashedBytes];

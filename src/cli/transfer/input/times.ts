@@ -47,7 +47,7 @@ export class TimeReader {
 
   /** Milliseconds since 1970; null if the text is no time, or a date that reads two ways. */
   parse(given: string, order = this.#order): number | null {
-    if (given.length > maxTimeChars) return null;
+    if (given === '' || given.length > maxTimeChars) return null;
     const unixMs = unixTime(given.trim());
     if (unixMs !== null) return unixMs;
     const text = withNumericDate(given);

@@ -1,5 +1,5 @@
 import sqlite, { type Database, type Statement } from 'node-sqlite3-wasm';
-import { CodedError } from '../../../base/errors.ts';
+import { scratchError } from '../input/scratch-error.ts';
 
 type Values = (string | number | null)[];
 type Row = Readonly<Record<string, unknown>>;
@@ -29,12 +29,7 @@ export class ScratchDatabase {
     } catch (error) {
       // Finalizing it would throw the same error again.
       this.#statements.delete(sql);
-      if (!(error instanceof Error) || !/disk/.test(error.message)) throw error;
-      throw new CodedError(
-        'USAGE',
-        `${this.#path}: ${error.message}; set TMPDIR to a folder with more space`,
-        { cause: error },
-      );
+      throw scratchError(this.#path, error);
     }
   }
 
