@@ -33,17 +33,12 @@ export function scanJson(text: string): JsonScan {
   return { depth, keys };
 }
 
-/** The first key that one object holds twice. For texts that `JSON.parse` takes. */
-export function repeatedKey(text: string): string | null {
-  for (const { key, isRepeated } of keysOf(text)) if (isRepeated) return key;
-  return null;
-}
-
 const deepestJson = 16;
 
 /** What a body of JSON means; undefined when it is none, nests deeper than 16, repeats a key, or names `__proto__`. */
 export function parseStrictJson(text: string): unknown {
-  if (scanJson(text).depth > deepestJson) return undefined;
+  const { depth, keys } = scanJson(text);
+  if (depth > deepestJson) return undefined;
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -51,8 +46,17 @@ export function parseStrictJson(text: string): unknown {
     if (error instanceof SyntaxError) return undefined;
     throw error;
   }
-  for (const { key, isRepeated } of keysOf(text)) if (isRepeated || key === '__proto__') return undefined;
-  return value;
+  // The parser drops a repeated key, so either fault lowers the count.
+  return countKeys(value) === keys ? value : undefined;
+}
+
+/** Of all objects within the value, without `__proto__`. */
+function countKeys(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  const inner = Object.values(value);
+  let count = Array.isArray(value) ? 0 : inner.length - Number(Object.hasOwn(value, '__proto__'));
+  for (const each of inner) count += countKeys(each);
+  return count;
 }
 
 /**
@@ -69,8 +73,8 @@ export function halfCharacterIn(value: unknown, path = ''): string | null {
   return null;
 }
 
-/** All keys in their order, and whether their object has named them before. */
-function* keysOf(text: string): Generator<{ readonly key: string; readonly isRepeated: boolean }> {
+/** The first key that one object holds twice. For texts that `JSON.parse` takes. */
+export function repeatedKey(text: string): string | null {
   const open: Set<string>[] = [];
   let last = '';
   for (let at = 0; at < text.length; at++) {
@@ -87,10 +91,11 @@ function* keysOf(text: string): Generator<{ readonly key: string; readonly isRep
       // Two spellings of a key, one with escapes, are the same key.
       const key = String(JSON.parse(last));
       const seen = open.at(-1);
-      yield { key, isRepeated: seen?.has(key) ?? false };
+      if (seen?.has(key)) return key;
       seen?.add(key);
     }
   }
+  return null;
 }
 
 /** Place of the quote that ends the string beginning at `start`, or the end of the text. */

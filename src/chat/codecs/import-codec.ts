@@ -8,19 +8,21 @@ import type { Field } from './fields.ts';
 export const importedRecord: Field<ImportRecord> = {
   write: (writer, record) => writer.text(JSON.stringify(record)),
   read(reader) {
-    const record = parseImportRecord(reader.text());
-    if (record === null) throw new MalformedBytes('no record of an import');
-    return record;
+    try {
+      return recordOf(JSON.parse(reader.text()));
+    } catch (error) {
+      throw error instanceof SyntaxError ? new MalformedBytes('no record of an import') : error;
+    }
   },
   texts: () => [],
 };
 
-/** Null when the text is not a record of this version. */
-export function parseImportRecord(text: string): ImportRecord | null {
+/** Copies the known fields. Null when the value is not a record of this version. */
+export function toImportRecord(value: unknown): ImportRecord | null {
   try {
-    return recordOf(JSON.parse(text));
+    return recordOf(value);
   } catch (error) {
-    if (error instanceof SyntaxError || error instanceof MalformedBytes) return null;
+    if (error instanceof MalformedBytes) return null;
     throw error;
   }
 }

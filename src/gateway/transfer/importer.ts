@@ -1,7 +1,7 @@
 /** Proposes the records of an import, after hashing plain passwords and storing files. `apply` decides about each record. */
 import { randomUUID } from 'node:crypto';
 import { CodedError, errorTable } from '../../base/errors.ts';
-import { parseImportRecord } from '../../chat/codecs/import-codec.ts';
+import { toImportRecord } from '../../chat/codecs/import-codec.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import type { ImportRecord } from '../../chat/vocabulary/import-types.ts';
 import { type ProposeOwn, rejection, settled } from '../requests/replies.ts';
@@ -131,7 +131,7 @@ const timeFields = ['sentMs', 'editedMs', 'createdMs', 'topicMs', 'pinnedMs'];
 const endOfTimeMs = Date.UTC(10_000);
 
 function prepared(wire: WireRecord): Prepared {
-  const record = parseImportRecord(JSON.stringify(wire));
+  const record = toImportRecord(wire);
   if (record === null) return { answer: malformed };
   const field = timeFields.find((name) => Number(wire[name]) >= endOfTimeMs);
   return field === undefined

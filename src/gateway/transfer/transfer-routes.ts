@@ -29,8 +29,9 @@ const exportQuery = Type.Object({
 const historyQuery = Type.Object({
   conversations: Type.String({ pattern: '^[\\w:]+~\\d{1,15}(?:,[\\w:]+~\\d{1,15})*$' }),
 });
+/** The importer checks the fields of each record. */
 const importBody = Type.Object(
-  { records: Type.Array(Type.Record(Type.String(), Type.Unknown()), { maxItems: recordsMax }) },
+  { records: Type.Array(Type.Object({}), { maxItems: recordsMax }) },
   { additionalProperties: false },
 );
 
