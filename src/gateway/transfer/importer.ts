@@ -13,13 +13,13 @@ import {
   type ImportAnswer,
   type WireRecord,
 } from './file-importer.ts';
-import type { Inventory } from './inventory.ts';
+import type { Claim, Inventory } from './inventory.ts';
 
 export interface ImporterOptions {
   readonly hasher: Pick<Hasher, 'hash'>;
   readonly proposeOwn: ProposeOwn;
   readonly files: FileImporterOptions['files'];
-  readonly inventory: Pick<Inventory, 'holdsAnother'>;
+  readonly inventory: Pick<Inventory, 'conflicts'>;
 }
 
 export class Importer {
@@ -34,10 +34,11 @@ export class Importer {
   /** Imports the records in order and returns an answer for each. */
   async run(wire: readonly WireRecord[]): Promise<readonly ImportAnswer[]> {
     const steps = await Promise.all(wire.map((record) => this.#stepOf(record)));
+    const conflicts = await this.#options.inventory.conflicts(steps.flatMap(({ claim }) => claim ?? []));
     const answers: Promise<ImportAnswer>[] = [];
-    for (const { alone, start } of steps) {
+    for (const { alone, claim, start } of steps) {
       if (alone) await Promise.all(answers);
-      const answer = start();
+      const answer = claim !== undefined && conflicts.has(claim) ? Promise.resolve(occupied) : start();
       answers.push(answer);
       if (alone) await answer;
     }
@@ -54,16 +55,13 @@ export class Importer {
     if (record.kind === 'account' && wire.disabled === true) {
       return { alone: false, start: async () => this.#disable(await this.#propose(record)) };
     }
-    if ((record.kind === 'message' || record.kind === 'amended') && typeof wire.sentMs === 'number') {
-      if (await this.#options.inventory.holdsAnother(record, wire.sentMs))
-        return { alone: false, start: async () => occupied };
-    }
+    const claim = claimOf(record, wire);
     if (!('body' in record) || record.body.kind !== 'file') {
-      return { alone: false, start: () => this.#propose(record) };
+      return { alone: false, claim, start: () => this.#propose(record) };
     }
     const { manifest } = record.body.file;
     const start = async () => (await this.#files.refusalOf(manifest)) ?? this.#propose(record);
-    return { alone: true, start };
+    return { alone: true, claim, start };
   }
 
   /** Before the answer, so that nobody can log in meanwhile who could not where the export was made. */
@@ -121,6 +119,7 @@ export class Importer {
 /** `alone`: runs after all earlier steps and before all later ones. */
 interface Step {
   readonly alone: boolean;
+  readonly claim?: Claim | undefined;
   readonly start: () => Promise<ImportAnswer>;
 }
 
@@ -139,6 +138,12 @@ function prepared(wire: WireRecord): Prepared {
     : {
         answer: { kind: 'refused', code, text: `${field} is ${wire[field]}, which is after the year 9999.` },
       };
+}
+
+function claimOf(record: ImportRecord, { sentMs }: WireRecord): Claim | undefined {
+  if ((record.kind !== 'message' && record.kind !== 'amended') || typeof sentMs !== 'number')
+    return undefined;
+  return { conversation: record.conversation, sequence: record.sequence, sentMs };
 }
 
 function isNatural(value: unknown): value is number {

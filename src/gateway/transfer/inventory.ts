@@ -57,6 +57,16 @@ export interface HistoryPage {
   readonly trimmedAgeMs: number | null;
 }
 
+/** What an import expects at a position of a conversation. */
+export type Claim = Pick<Message, 'conversation' | 'sequence' | 'sentMs'>;
+
+interface ClaimedRange {
+  readonly conversation: ConversationId;
+  readonly from: number;
+  to: number;
+  readonly claims: Claim[];
+}
+
 /** The first that has the records for other systems. */
 const requiredFormat = 5;
 /** Keeps an answer below 1 MiB. */
@@ -130,14 +140,23 @@ export class Inventory {
     return pages;
   }
 
-  /** Whether a message of another time is at this position. */
-  async holdsAnother(
-    { conversation, sequence }: Pick<Message, 'conversation' | 'sequence'>,
-    sentMs: number,
-  ): Promise<boolean> {
-    if (sequence < 1 || sequence > (this.#view.conversation(conversation)?.lastSequence ?? 0)) return false;
-    const [found] = await this.#store.readStream(conversation, { from: sequence, to: sequence, limit: 1 });
-    return found !== undefined && decodeMessage(conversation, sequence, found.record).sentMs !== sentMs;
+  /** The claims at whose position is a message of another time. A repeated import asks about every message, so neighbours share a read. */
+  async conflicts(claims: readonly Claim[]): Promise<ReadonlySet<Claim>> {
+    const held = claims.filter(
+      ({ conversation, sequence }) =>
+        sequence >= 1 && sequence <= (this.#view.conversation(conversation)?.lastSequence ?? 0),
+    );
+    const found = await Promise.all(rangesOf(held).map((range) => this.#conflictsIn(range)));
+    return new Set(found.flat());
+  }
+
+  async #conflictsIn({ conversation, from, to, claims }: ClaimedRange): Promise<readonly Claim[]> {
+    const records = await this.#store.readStream(conversation, { from, to, limit: to - from + 1 });
+    const times = new Map(
+      records.map(({ sequence, record }) => [sequence, decodeMessage(conversation, sequence, record).sentMs]),
+    );
+    // An expired message has no record.
+    return claims.filter(({ sequence, sentMs }) => (times.get(sequence) ?? sentMs) !== sentMs);
   }
 
   #stateOf({ id, kind, passwordHash }: Account): KnownAccount['state'] {
@@ -157,4 +176,18 @@ export class Inventory {
     const count = reactionRevision > 0 ? null : reactions.flatMap(({ accounts }) => accounts).length;
     return [sequence, from, sentMs, digest, { editedMs, reactions: count, isPinned, isDeleted }];
   }
+}
+
+/** Joins successive claims as long as they leave no gap. */
+function rangesOf(claims: readonly Claim[]): readonly ClaimedRange[] {
+  const ranges: ClaimedRange[] = [];
+  for (const claim of claims) {
+    const { conversation, sequence } = claim;
+    const last = ranges.at(-1);
+    if (last?.conversation === conversation && (sequence === last.to || sequence === last.to + 1)) {
+      last.to = sequence;
+      last.claims.push(claim);
+    } else ranges.push({ conversation, from: sequence, to: sequence, claims: [claim] });
+  }
+  return ranges;
 }
