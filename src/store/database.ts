@@ -112,12 +112,13 @@ export async function* scan(
 export async function* scanPages(
   database: Database,
   options: Scan,
+  pageEntries = PAGE_ENTRIES,
 ): AsyncGenerator<readonly (readonly [key: string, value: Buffer])[], void, undefined> {
   const paged = { ...options, highWaterMarkBytes: PAGE_BYTES };
   const iterator = database.iterator<string, Buffer>(paged);
   try {
-    for (let page = await iterator.nextv(PAGE_ENTRIES); page.length > 0; ) {
-      const next = iterator.nextv(PAGE_ENTRIES);
+    for (let page = await iterator.nextv(pageEntries); page.length > 0; ) {
+      const next = iterator.nextv(pageEntries);
       // It is not awaited if the caller stops.
       next.catch(() => undefined);
       yield page;

@@ -1,14 +1,18 @@
 import { assert } from '../base/assert.ts';
 import type { CodedError } from '../base/errors.ts';
-import { type Database, type Snapshot, scan } from './database.ts';
+import { ChunkJoiner } from './chunk-joiner.ts';
+import { type Database, type Snapshot, scanPages } from './database.ts';
 import { encodeMark, type Head, readHead } from './head.ts';
-import { ROW_RANGE, STREAM_RANGE, streamHeadKey, withoutPrefix } from './keys.ts';
-import { checkRows, RowIndex } from './row-index.ts';
+import { ROW_RANGE, STREAM_RANGE, streamHeadKey } from './keys.ts';
+import { checkRows, RunningDigest } from './row-index.ts';
 import type { AppliedMark } from './state-store.ts';
 import { StreamChecker } from './stream-checker.ts';
 import { encodeStreamHead, headBeforeFirst } from './stream-index.ts';
-import { FrameWriter } from './transfer.ts';
+import { FrameWriter, type Item } from './transfer.ts';
 import { unwrapValue, valueChecksum } from './value.ts';
+
+/** Requests wait while a page is verified. */
+const PAGE_ENTRIES = 256;
 
 /**
  * Exports a snapshot of the database as frames, while writes continue. `done` is called once when the export ends.
@@ -27,39 +31,56 @@ export async function exportFrom(
   try {
     const head = await readHead(database, snapshot);
     assert(head !== null, 'a state that is exported has a head');
-    return { mark: head.mark, chunks: closingAfter(frames(database, snapshot, head), close, failed) };
+    return {
+      mark: head.mark,
+      chunks: closingAfter(frames(itemPages(database, snapshot, head)), close, failed),
+    };
   } catch (error) {
     await close();
     throw error;
   }
 }
 
-/** Throws if a value is missing or damaged, so that no damage is copied. */
-async function* frames(database: Database, snapshot: Snapshot, head: Head): AsyncGenerator<Uint8Array> {
+async function* frames(pages: AsyncIterable<readonly Item[]>): AsyncGenerator<Uint8Array> {
   const writer = new FrameWriter();
-  yield* writer.add({ kind: 'mark', content: encodeMark(head.mark) });
+  for await (const page of pages) {
+    // `yield*` would cost promises for each item, although few complete a frame.
+    for (const item of page) for (const frame of writer.add(item)) yield frame;
+  }
+  yield* writer.end();
+}
+
+/** Throws if a value is missing or damaged, so that no damage is copied. */
+async function* itemPages(
+  database: Database,
+  snapshot: Snapshot,
+  head: Head,
+): AsyncGenerator<readonly Item[]> {
+  yield [{ kind: 'mark', content: encodeMark(head.mark) }];
   const checker = await StreamChecker.begin(database, snapshot);
   // The heads of other streams can be computed from their records.
-  for (const [stream, head] of checker.trimmed()) {
-    yield* writer.add({
-      kind: 'value',
-      key: streamHeadKey(stream),
-      content: encodeStreamHead(headBeforeFirst(head)),
+  for (const [stream, head] of checker.trimmed())
+    yield [{ kind: 'value', key: streamHeadKey(stream), content: encodeStreamHead(headBeforeFirst(head)) }];
+  const rows = new RunningDigest();
+  for await (const page of scanPages(database, { ...ROW_RANGE, snapshot }, PAGE_ENTRIES)) {
+    yield page.map(([key, value]) => {
+      const content = unwrapValue(key, value);
+      rows.add(valueChecksum(value));
+      return { kind: 'value', key, content };
     });
   }
-  const rows = new RowIndex();
-  for await (const [key, value] of scan(database, { ...ROW_RANGE, snapshot }, 64)) {
-    const content = unwrapValue(key, value);
-    rows.put(withoutPrefix(key), valueChecksum(value));
-    yield* writer.add({ kind: 'value', key, content });
-  }
-  checkRows(rows.digest, head.rows);
-  for await (const [key, value] of scan(database, { ...STREAM_RANGE, snapshot }, 64)) {
-    const content = checker.take(key, value);
-    if (content !== null) yield* writer.add({ kind: 'value', key, content });
+  checkRows(rows.value, head.rows);
+  const joiner = new ChunkJoiner();
+  for await (const page of scanPages(database, { ...STREAM_RANGE, snapshot }, PAGE_ENTRIES)) {
+    const joined = page.map(([key, value]) => {
+      const content = checker.take(key, value);
+      return content && joiner.add(key, content);
+    });
+    yield joined.filter((item) => item !== null);
   }
   checker.end();
-  yield* writer.end();
+  const last = joiner.take();
+  if (last !== null) yield [last];
 }
 
 /** Calls `close` when the iteration ends. A `finally` in the generator would not run if the generator never started. */

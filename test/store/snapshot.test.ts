@@ -1,5 +1,6 @@
 import t, { type Test } from 'tap';
 import type { StateStore } from '../../src/store/state-store.ts';
+import { FrameReader } from '../../src/store/transfer.ts';
 import {
   type Backend,
   type BackendKind,
@@ -100,6 +101,38 @@ function conformance(kind: BackendKind): void {
       await other.close();
     },
   );
+
+  t.test(title('a copy joins small chunks, and keeps the records and the digest'), async (t) => {
+    const source = await kind.make(t).open();
+    const sizes = [3_000, 3_000, 3_000, 20_000, 0, 1];
+    for (const [at, size] of sizes.entries()) {
+      const short = Array.from({ length: 100 }, (_, i) => ['d2', 100 * at + i + 1, `${i}`] as const);
+      source.stage(mark(at + 1), changes({}, [['d1', at + 1, 'x'.repeat(size)], ...short]));
+      await source.flush();
+    }
+    const trim = (below: number) => ({ ...changes({}), trims: [{ stream: 'd2', below }] });
+    source.stage(mark(7), trim(45));
+    const frames = await framesOf(source);
+    const reader = new FrameReader();
+    const items = frames.flatMap((frame) => reader.read(frame));
+    t.strictSame(
+      items.flatMap((item) =>
+        item.kind === 'value' && item.key.startsWith('s!') ? item.content.readUInt32LE(0) : [],
+      ),
+      [2, 1, 1, 2, 256, 200, 100],
+      'records in each chunk',
+    );
+    const copy = await kind.make(t).open();
+    await install(copy, frames);
+    t.strictSame(await contentOf(copy), await contentOf(source));
+    const digests: string[] = [];
+    for (const store of [source, copy]) {
+      store.watch({ damaged: t.error, failed: t.error, digest: (_index, digest) => digests.push(digest) });
+      store.stage(mark(8), trim(450), true);
+      await store.close();
+    }
+    t.strictSame(digests, [digests[0], digests[0]], 'also after a cut through a joined chunk');
+  });
 
   t.test(title('an installed snapshot replaces the state and is kept after reopening'), async (t) => {
     const source = await filled(kind.make(t));
