@@ -1,11 +1,12 @@
 /** Measures `conclave import` with a generated export and a cluster of its own. Reads /proc, so it needs Linux. */
 import '../src/cli/program/require-node.ts';
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { CodedError } from '../src/base/errors.ts';
 import type { Program } from '../src/cli/program/arguments.ts';
 import { inColumns } from '../src/cli/program/columns.ts';
@@ -27,10 +28,11 @@ const program: Program = {
     { name: 'format', value: 'slack|sql', help: 'of the export (default slack)' },
     { name: 'nodes', value: 'N', help: 'of the cluster (default 1)' },
     { name: 'once', help: 'only one import of all messages' },
+    { name: 'copies', help: 'afterwards also time a backup, its restore, and adding a node' },
   ],
 };
 
-const { messages, shape, generate, nodes, isOnce } = readCommandLine(program, (args) => {
+const { messages, shape, generate, nodes, isOnce, withCopies } = readCommandLine(program, (args) => {
   const generate = generatedExports.get(args.text('format') ?? 'slack');
   if (generate === undefined) throw new CodedError('USAGE', '--format must be slack or sql');
   return {
@@ -42,6 +44,7 @@ const { messages, shape, generate, nodes, isOnce } = readCommandLine(program, (a
     },
     nodes: args.integer('nodes', 1, 5) ?? 1,
     isOnce: args.has('once'),
+    withCopies: args.has('copies'),
   };
 });
 
@@ -50,7 +53,7 @@ await runToEnd(async () => {
   for (const count of isOnce ? [messages] : [Math.floor(messages / 10), messages]) {
     rows.push(
       ...(await withCluster(
-        { label: 'import', nodes, logLevel: 'warn' },
+        { label: 'import', nodes, spares: 1, logLevel: 'warn' },
         (cluster) => measure(cluster, count),
         () => false,
       )),
@@ -83,7 +86,29 @@ async function measure(cluster: RealCluster, count: number): Promise<string[][]>
     await writeFile(path, content);
   }
   const first = await importOnce(cluster, count, 'first');
-  return isOnce ? [first] : [first, await importOnce(cluster, count, 'repeated')];
+  const rows = isOnce ? [first] : [first, await importOnce(cluster, count, 'repeated')];
+  if (withCopies) console.log(`${count} messages: ${await measureCopies(cluster)}`);
+  return rows;
+}
+
+async function measureCopies(cluster: RealCluster): Promise<string> {
+  const timed = async (command: string): Promise<string> => {
+    const startedMs = performance.now();
+    const words = [...programArguments('admin'), ...command.split(' '), '--config', cluster.configPath];
+    await promisify(execFile)(process.execPath, words, { cwd: cluster.root });
+    return `${((performance.now() - startedMs) / 1_000).toFixed(0)} s`;
+  };
+  const backup = await timed('backup copy');
+  const { size } = await stat(join(cluster.root, 'copy'));
+  const { id, host, peerPort, chatPort, httpPort } = cluster.node(nodes + 1);
+  await cluster.list(cluster.allNodes.map((node) => node.id));
+  cluster.run(id);
+  const added = await timed(
+    `members add ${id} --host ${host} --peer-port ${peerPort} --chat-port ${chatPort} --http-port ${httpPort}`,
+  );
+  await cluster.stopAll();
+  const restore = await timed('restore copy --data restored');
+  return `backup ${backup} (${(size / 1e6).toFixed(0)} MB), restore ${restore}, a new node votes after ${added}`;
 }
 
 async function importOnce(cluster: RealCluster, count: number, run: 'first' | 'repeated'): Promise<string[]> {

@@ -32,8 +32,8 @@ export function headBeforeFirst({ first, base }: StreamFront): StreamHead {
   return { last: first - 1, chain: base, first, base };
 }
 
-export function chainRecord(head: StreamHead, record: Uint8Array): StreamHead {
-  return { ...head, last: head.last + 1, chain: crc32c(record, head.chain ^ record.length) };
+export function chainRecord({ last, chain, first, base }: StreamHead, record: Uint8Array): StreamHead {
+  return { last: last + 1, chain: crc32c(record, chain ^ record.length), first, base };
 }
 
 export function encodeStreamHead(head: StreamHead): Buffer {
