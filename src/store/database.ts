@@ -9,7 +9,10 @@ export type Operation =
   | { readonly type: 'del'; readonly key: string };
 
 /** A `level` database with text keys and binary values; tests use `memory-level`. */
-export type Database = AbstractLevel<string | Buffer | Uint8Array, string, Buffer>;
+export type Database = AbstractLevel<string | Buffer | Uint8Array, string, Buffer> & {
+  /** Only on disk. */
+  compactRange?(start: string, end: string): Promise<void>;
+};
 
 export type Snapshot = AbstractSnapshot;
 
@@ -88,6 +91,16 @@ export function isCorruption(error: unknown): boolean {
 
 function codeOf(error: unknown): string | null {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : null;
+}
+
+/** Use it instead of `get`, which can return an overwritten value: see the README. */
+export async function readValue(
+  database: Database,
+  key: string,
+  snapshot?: Snapshot,
+): Promise<Buffer | undefined> {
+  const [value] = await database.values({ gte: key, lte: key, limit: 1, snapshot }).all();
+  return value;
 }
 
 /** Iterates over a range. */

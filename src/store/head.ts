@@ -1,5 +1,5 @@
 import { StateDamage } from './damage.ts';
-import type { Database, Snapshot } from './database.ts';
+import { type Database, readValue, type Snapshot } from './database.ts';
 import { HEAD_KEY } from './keys.ts';
 import type { AppliedMark } from './state-store.ts';
 import { unwrapValue } from './value.ts';
@@ -104,8 +104,7 @@ export function decodeDigest(bytes: Buffer): RowDigest {
 
 /** Returns null if the database is empty. */
 export async function readHead(database: Database, snapshot?: Snapshot): Promise<Head | null> {
-  const options = snapshot === undefined ? {} : { snapshot };
-  const value = await database.get<string, Buffer>(HEAD_KEY, options);
+  const value = await readValue(database, HEAD_KEY, snapshot);
   return value === undefined ? null : decodeHead(unwrapValue(HEAD_KEY, value));
 }
 

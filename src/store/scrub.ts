@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../base/clock.ts';
 import { KIB } from '../base/limits.ts';
-import { scan } from './database.ts';
+import { readValue, scan } from './database.ts';
 import type { Generation } from './generation.ts';
 import {
   chunkKey,
@@ -138,7 +138,8 @@ async function readChunks(
   const headKey = streamHeadKey(stream);
   const snapshot = database.snapshot();
   try {
-    const [value, going] = await database.getMany<string, Buffer>([headKey, dropKey(stream)], { snapshot });
+    const value = await readValue(database, headKey, snapshot);
+    const going = await readValue(database, dropKey(stream), snapshot);
     if (value === undefined || going !== undefined) return { kind: 'between', after: headKey };
     const head = decodeStreamHead(unwrapValue(headKey, value));
     // The stream may have been trimmed since the last step.

@@ -1,7 +1,7 @@
 import type { StoredRows } from '../base/changes.ts';
 import { CodedError } from '../base/errors.ts';
 import { StateDamage } from './damage.ts';
-import { type Database, scan, scanPages } from './database.ts';
+import { type Database, readValue, scan, scanPages } from './database.ts';
 import { decodeDigest, decodeLink, type Head, type Link, noRows, readHead } from './head.ts';
 import { LINK_RANGE, STREAM_HEAD_RANGE, STREAMS_KEY, withoutPrefix } from './keys.ts';
 import { RowIndex, sameDigest } from './row-index.ts';
@@ -51,7 +51,7 @@ async function verifyStreamHeads(database: Database, head: Head | null): Promise
       streams.put(withoutPrefix(key), value);
     }
   }
-  const written = await database.get<string, Buffer>(STREAMS_KEY, {});
+  const written = await readValue(database, STREAMS_KEY);
   if (head === null && written === undefined && streams.digest.count === 0) return streams;
   if (head === null || written === undefined) throw hole('there are streams without a head');
   const digest = decodeDigest(unwrapValue(STREAMS_KEY, written));

@@ -97,15 +97,6 @@ class SimulatedLevel extends AbstractLevel<string | Buffer | Uint8Array, string,
     this.#files.locked = false;
   }
 
-  async _get(
-    key: string,
-    { snapshot }: { readonly snapshot?: AbstractSnapshot },
-  ): Promise<Buffer | undefined> {
-    const { keys, values } = this.#seen(snapshot);
-    const at = position(keys, key);
-    return keys[at] === key ? values[at] : undefined;
-  }
-
   async _batch(operations: readonly Operation[]): Promise<void> {
     const bytes = operations.reduce(
       (sum, one) => sum + one.key.length + (one.type === 'put' ? one.value.length : 0),

@@ -110,7 +110,7 @@ function conformance(kind: BackendKind): void {
       source.stage(mark(at + 1), changes({}, [['d1', at + 1, 'x'.repeat(size)], ...short]));
       await source.flush();
     }
-    const trim = (below: number) => ({ ...changes({}), trims: [{ stream: 'd2', below }] });
+    const trim = (below: number) => changes({}, [], [], [{ stream: 'd2', below }]);
     source.stage(mark(7), trim(45));
     const frames = await framesOf(source);
     const reader = new FrameReader();
