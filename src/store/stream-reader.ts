@@ -5,6 +5,9 @@ import { chunkKey, firstSequenceOf, streamRange } from './keys.ts';
 import type { StreamRecord } from './state-store.ts';
 import { unwrapValue } from './value.ts';
 
+/** `level` also ends a page at 16 KiB. */
+const PAGE_CHUNKS = 64;
+
 /** A snapshot of the database. */
 export interface SnapshotView {
   readonly database: Database;
@@ -30,7 +33,8 @@ export async function readFirst(
   const { database, snapshot } = view;
   const gte = await chunkAtOrBefore(view, stream, range.from);
   const lte = chunkKey(stream, range.to);
-  for await (const [key, value] of scan(database, { gte, lte, snapshot }, pageOf(range))) {
+  const oldestFirst = { gte, lte, limit: mostChunks(range), snapshot };
+  for await (const [key, value] of scan(database, oldestFirst, PAGE_CHUNKS)) {
     for (const record of decodeChunk(unwrapValue(key, value), firstSequenceOf(key))) {
       if (record.sequence < range.from || record.sequence > range.to) continue;
       checkNext(stream, record.sequence, (found.at(-1)?.sequence ?? range.from - 1) + 1);
@@ -50,8 +54,14 @@ export async function readLast(
 ): Promise<StreamRecord[]> {
   const descending: StreamRecord[] = [];
   const { gte } = streamRange(stream);
-  const newestFirst = { gte, lte: chunkKey(stream, range.to), reverse: true, snapshot: view.snapshot };
-  for await (const [key, value] of scan(view.database, newestFirst, pageOf(range))) {
+  const newestFirst = {
+    gte,
+    lte: chunkKey(stream, range.to),
+    reverse: true,
+    limit: mostChunks(range),
+    snapshot: view.snapshot,
+  };
+  for await (const [key, value] of scan(view.database, newestFirst, PAGE_CHUNKS)) {
     const firstSequence = firstSequenceOf(key);
     for (const record of decodeChunk(unwrapValue(key, value), firstSequence).reverse()) {
       if (record.sequence > range.to || record.sequence < range.from) continue;
@@ -68,9 +78,9 @@ export async function readLast(
   return descending.reverse();
 }
 
-/** Chunks per page; in a quiet stream, each has one record. `level` also ends a page at 16 KiB. */
-function pageOf(range: SequenceRange): number {
-  return Math.min(range.limit, 64);
+/** In a quiet stream, each has one record. A search for one more would step over all deleted keys beyond the range. */
+function mostChunks({ from, to, limit }: SequenceRange): number {
+  return Math.min(limit, to - from + 1);
 }
 
 async function chunkAtOrBefore(

@@ -84,18 +84,28 @@ async function prepareTrim(
 }
 
 const PAGE_KEYS = 1_000;
+/** Until a compaction, reads of the adjacent streams may step over all deleted keys. This many take a few milliseconds. */
+const COMPACTED_KEYS = 10_000;
 
 /**
  * Deletes all chunks of a stream, newest first, so that the rest has no gap if the process stops. Each page is one
  * synced batch. The drop marker is removed together with the stream head.
  */
 export async function dropStream(database: Database, stream: string): Promise<void> {
-  for (;;) {
-    const keys = await database.keys({ ...streamRange(stream), reverse: true, limit: PAGE_KEYS }).all();
+  const range = streamRange(stream);
+  const key = dropKey(stream);
+  const marker: Operation = { type: 'put', key, value: wrapValue(key, new Uint8Array(0)) };
+  let deleted = 0;
+  // Each page begins at a key that is still there: from any other, `level` would step over all that were deleted so far. One iterator for all
+  // pages would hold a snapshot; the README says why that is avoided.
+  for (let lte: string | undefined = range.lt; lte !== undefined; ) {
+    const keys: string[] = await database
+      .keys({ gte: range.gte, lte, reverse: true, limit: PAGE_KEYS + 1 })
+      .all();
     if (keys.length === 0) return;
-    const key = dropKey(stream);
-    const operations: Operation[] = [{ type: 'put', key, value: wrapValue(key, new Uint8Array(0)) }];
-    for (const chunk of keys) operations.push({ type: 'del', key: chunk });
-    await writeBatch(database, operations);
+    [lte] = keys.splice(PAGE_KEYS);
+    await writeBatch(database, [marker, ...keys.map((chunk) => ({ type: 'del', key: chunk }) as const)]);
+    deleted += keys.length;
   }
+  if (deleted >= COMPACTED_KEYS) await database.compactRange?.(range.gte, range.lt);
 }
