@@ -20,13 +20,13 @@ const PAGE_ENTRIES = 256;
  */
 export async function exportFrom(
   database: Database,
-  done: () => void,
+  done: () => Promise<void>,
   failed: (error: unknown) => CodedError,
 ): Promise<{ readonly mark: AppliedMark; readonly chunks: AsyncIterable<Uint8Array> }> {
   const snapshot = database.snapshot();
   const close = async (): Promise<void> => {
     await snapshot.close();
-    done();
+    await done();
   };
   try {
     const head = await readHead(database, snapshot);

@@ -6,6 +6,7 @@ import { readRowPages } from './row-pages.ts';
 import type { TableSums } from './state-seal.ts';
 import type { StreamIndex } from './stream-index.ts';
 import type { VerifiedState } from './verify.ts';
+import { Writer } from './writer.ts';
 
 /**
  * One state directory. After an install it stays open until its last reader is done, so that the install does not
@@ -14,6 +15,8 @@ import type { VerifiedState } from './verify.ts';
 export class Generation {
   readonly number: number;
   readonly database: Database;
+  /** All writes to the database go through it. */
+  readonly writer: Writer;
   /** Checksums of the tables that existed when the directory was opened. */
   readonly tables: TableSums;
   readonly rows: RowIndex;
@@ -27,6 +30,7 @@ export class Generation {
     this.number = number;
     this.tables = tables;
     this.database = database;
+    this.writer = new Writer(database);
     this.head = state.head;
     this.rows = state.rows;
     this.streams = state.streams;

@@ -13,7 +13,6 @@ import {
   openDatabase,
   openLevelOnDisk,
   readError,
-  writeBatch,
 } from './database.ts';
 import { exportFrom } from './export.ts';
 import { Generation } from './generation.ts';
@@ -195,8 +194,10 @@ class LevelState implements StateStore {
       throw new CodedError('UNAVAILABLE', 'The state is empty: there is nothing to copy.');
     const release = generation.hold();
     this.#exports++;
-    const done = (): void => {
+    const endCopy = generation.writer.beginCopy();
+    const done = async (): Promise<void> => {
       this.#exports--;
+      await endCopy().catch((error: unknown) => this.#fail(error));
       release();
     };
     return exportFrom(generation.database, done, (error) => this.#reportReadError(error));
@@ -241,6 +242,7 @@ class LevelState implements StateStore {
       await this.#writing;
       await this.#scrub?.stop();
       await this.#install?.abort();
+      await this.#generation.writer.close().catch((error: unknown) => this.#fail(error));
       await this.#generation.database.close();
       await this.#replacing;
     }
@@ -303,12 +305,12 @@ class LevelState implements StateStore {
   async #writePending(generation: Generation, pending: PendingBatch): Promise<void> {
     // Not in the same batch, since a long stream has too many keys. After a crash, the log is replayed and drops the
     // rest.
-    for (const stream of pending.drops) await dropStream(generation.database, stream);
+    for (const stream of pending.drops) await dropStream(generation, stream);
     const trims = await prepareTrims(generation.database, generation.streams, pending);
     const { operations, head } = makeBatch(pending, generation.head, generation, trims);
     const digest = digestText(generation);
     const startMs = this.#clock.monotonicMs();
-    await writeBatch(generation.database, operations);
+    await generation.writer.write(operations);
     const durationMs = this.#clock.monotonicMs() - startMs;
     this.#options.onBatch?.({ durationMs, bytes: pending.bytes });
     generation.head = head;

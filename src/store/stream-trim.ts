@@ -1,7 +1,8 @@
 /** Removes records from the start of a stream, or a whole stream. */
 import { assert } from '../base/assert.ts';
 import { decodeChunk } from './chunk.ts';
-import { type Database, type Operation, scan, writeBatch } from './database.ts';
+import { type Database, type Operation, scan } from './database.ts';
+import type { Generation } from './generation.ts';
 import { chunkKey, dropKey, streamRange } from './keys.ts';
 import type { PendingBatch } from './pending.ts';
 import { RecordList } from './record-list.ts';
@@ -91,7 +92,10 @@ const COMPACTED_KEYS = 10_000;
  * Deletes all chunks of a stream, newest first, so that the rest has no gap if the process stops. Each page is one
  * synced batch. The drop marker is removed together with the stream head.
  */
-export async function dropStream(database: Database, stream: string): Promise<void> {
+export async function dropStream(
+  { database, writer }: Pick<Generation, 'database' | 'writer'>,
+  stream: string,
+): Promise<void> {
   const range = streamRange(stream);
   const key = dropKey(stream);
   const marker: Operation = { type: 'put', key, value: wrapValue(key, new Uint8Array(0)) };
@@ -104,7 +108,7 @@ export async function dropStream(database: Database, stream: string): Promise<vo
       .all();
     if (keys.length === 0) return;
     [lte] = keys.splice(PAGE_KEYS);
-    await writeBatch(database, [marker, ...keys.map((chunk) => ({ type: 'del', key: chunk }) as const)]);
+    await writer.write([marker, ...keys.map((chunk) => ({ type: 'del', key: chunk }) as const)]);
     deleted += keys.length;
   }
   if (deleted >= COMPACTED_KEYS) await database.compactRange?.(range.gte, range.lt);

@@ -6,6 +6,7 @@ import { openDatabase, openLevelOnDisk, writeBatch } from '../../src/store/datab
 import { chunkKey, dropKey } from '../../src/store/keys.ts';
 import { RecordList } from '../../src/store/record-list.ts';
 import { dropStream } from '../../src/store/stream-trim.ts';
+import { Writer } from '../../src/store/writer.ts';
 
 t.test('drop: passes once over a long stream, and frees its space', async (t) => {
   const path = t.testdir();
@@ -22,7 +23,7 @@ t.test('drop: passes once over a long stream, and frees its space', async (t) =>
   await database.close();
   await database.open();
   const iterators = t.capture(database, 'keys', database.keys);
-  await dropStream(database, 'g:2');
+  await dropStream({ database, writer: new Writer(database) }, 'g:2');
   t.strictSame(
     iterators()
       .slice(1)
