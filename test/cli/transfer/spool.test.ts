@@ -16,12 +16,12 @@ const newPath = (): string => join(folder, String(++files));
 
 t.test('disk sorter: sorts stably, whatever the sizes of texts and runs', async (t) => {
   const text = fc
-    .tuple(fc.string({ unit: 'binary', maxLength: 3 }), fc.constantFrom(0, 1, 50, 5_000, 16_360, 40_000))
+    .tuple(fc.string({ unit: 'binary', maxLength: 3 }), fc.constantFrom(0, 1, 50, 1_200, 4_072, 10_000))
     .map(([start, length]) => start.padEnd(length, 'abc'));
   const key = fc.constantFrom(0, 1, 1.7e12, 1.7e12 + 0.001, Number.POSITIVE_INFINITY);
   const property = fc.property(
     fc.array(fc.record({ key, text }), { maxLength: 600, size: 'max' }),
-    fc.constantFrom(1, 100_000, 2 ** 23),
+    fc.constantFrom(1, 25_000, 2 ** 21),
     (items, runBytes) => {
       const sorter = new DiskSorter(newPath(), runBytes);
       for (const { key, text } of items) sorter.add(key, text);

@@ -11,7 +11,7 @@ import { scratchError } from '../input/scratch-error.ts';
 /** A record: key and position as doubles, its own length in four bytes, the text in UTF-8. */
 const offsets = { position: 8, length: 16, text: 20 } as const;
 /** For each run during the merge: 2 MiB for a GiB of texts. */
-const windowBytes = 16 * KIB;
+const windowBytes = 4 * KIB;
 const recordsPerWrite = 256;
 
 export class DiskSorter {
@@ -25,7 +25,7 @@ export class DiskSorter {
   #size = 0;
 
   /** The file must not exist, and the caller removes it. */
-  constructor(path: string, runBytes = 8 * MIB) {
+  constructor(path: string, runBytes = 2 * MIB) {
     this.#path = path;
     this.#runBytes = runBytes;
   }
