@@ -23,12 +23,19 @@ export class Invitations {
 
   /** Resolves to the file with the links, or null. It is written first: a code that nobody has would keep a repetition from making another. */
   async create(accounts: readonly PlannedAccount[], target: Target, report: Report): Promise<string | null> {
-    const invited = accounts.map((account) => ({ ...account, ...newCode() }));
     const linkTo = pageLinks(this.#args, 'reset');
     const file = freePath(this.#args.text('invitations') ?? 'invitations.csv');
-    const rows = invited.map(({ name, email, code }) => `${name},${csvCell(email ?? '')},${linkTo(code)}\n`);
+    const invited: (Pick<PlannedAccount, 'id' | 'name'> & { readonly codeHash: string })[] = [];
+    function* rows(): Generator<string> {
+      yield 'name,email,link\n';
+      for (const { id, name, email } of accounts) {
+        const { code, codeHash } = newCode();
+        invited.push({ id, name, codeHash });
+        yield `${name},${csvCell(email ?? '')},${linkTo(code)}\n`;
+      }
+    }
     try {
-      await writeWhole(file, Readable.from(['name,email,link\n', ...rows]));
+      await writeWhole(file, Readable.from(rows()));
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       report.refuse('invitations', `${error.message}; repeat the import with --invitations FILE`);
