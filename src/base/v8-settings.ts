@@ -5,7 +5,9 @@ import { MIB } from './limits.ts';
 
 const softLimitBytes = 128 * MIB;
 const growthPercent = { min: 30, max: 300 } as const;
-const checkMs = 10_000;
+/** An import can double the heap in seconds, and the factor for the small heap would then allow far too much. */
+const checkMs = 1_000;
+const surgeMs = 10_000;
 const largeHeapBytes = 80 * MIB;
 
 /**
@@ -24,21 +26,21 @@ export class HeapGrowth {
     this.#steer();
   }
 
-  /** Many long-lived objects are about to be created, so full collections would free little. Allows the most growth until the next check. */
+  /** Many long-lived objects are about to be created, so full collections would free little. Allows the most growth for a while. */
   expectSurge(): void {
-    this.#allow(growthPercent.max);
+    this.#allow(growthPercent.max, surgeMs);
   }
 
   #steer(): void {
     const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
     const percent = Math.round(100 * ((softLimitBytes - bufferBytes) / heapBytes - 1));
-    this.#allow(Math.min(growthPercent.max, Math.max(growthPercent.min, percent)));
+    this.#allow(Math.min(growthPercent.max, Math.max(growthPercent.min, percent)), checkMs);
   }
 
-  #allow(percent: number): void {
+  #allow(percent: number, forMs: number): void {
     this.#setFlag(`--heap-growing-percent=${percent}`);
     this.#timer?.cancel();
-    this.#timer = this.#clock.after(checkMs, () => this.#steer(), checkMs);
+    this.#timer = this.#clock.after(forMs, () => this.#steer(), forMs);
   }
 }
 

@@ -12,7 +12,8 @@ t.test('a large process grows little between collections, except for a while aft
   const flags: string[] = [];
   const growth = new HeapGrowth(clock, (flag) => void flags.push(flag));
   t.same(flags.splice(0), ['--heap-growing-percent=30']);
-  await clock.advance(9_000);
+  await clock.advance(1_500);
+  t.same(flags.splice(0), ['--heap-growing-percent=30'], 'it checks each second');
   growth.expectSurge();
   await clock.advance(9_000);
   t.same(flags.splice(0), ['--heap-growing-percent=300'], 'the check that was due does not end it');
