@@ -5,7 +5,7 @@ import { MIB } from './limits.ts';
 
 const softLimitBytes = 128 * MIB;
 const growthPercent = { min: 30, max: 300 } as const;
-/** An import can double the heap in seconds, and the factor for the small heap would then allow far too much. */
+/** Short, because an import can double the heap in seconds, and a larger heap needs a lower percentage. */
 const checkMs = 1_000;
 const surgeMs = 10_000;
 const largeHeapBytes = 80 * MIB;

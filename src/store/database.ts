@@ -10,7 +10,7 @@ export type Operation =
 
 /** A `level` database with text keys and binary values; tests use `memory-level`. */
 export type Database = AbstractLevel<string | Buffer | Uint8Array, string, Buffer> & {
-  /** Only on disk. */
+  /** `memory-level` does not have it. */
   compactRange?(start: string, end: string): Promise<void>;
 };
 

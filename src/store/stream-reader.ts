@@ -78,7 +78,7 @@ export async function readLast(
   return descending.reverse();
 }
 
-/** In a quiet stream, each has one record. A search for one more would step over all deleted keys beyond the range. */
+/** Every chunk has at least one record. Without this limit, the iterator reads ahead and scans the deleted keys beyond the range. */
 function mostChunks({ from, to, limit }: SequenceRange): number {
   return Math.min(limit, to - from + 1);
 }

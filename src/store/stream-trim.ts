@@ -85,8 +85,8 @@ async function prepareTrim(
 }
 
 const PAGE_KEYS = 1_000;
-/** Until a compaction, reads of the adjacent streams may step over all deleted keys. This many take a few milliseconds. */
-const COMPACTED_KEYS = 10_000;
+/** A drop of this many keys ends with a compaction, because reads of the adjacent streams may scan deleted keys until then. */
+const COMPACTION_MIN_KEYS = 10_000;
 
 /**
  * Deletes all chunks of a stream, newest first, so that the rest has no gap if the process stops. Each page is one
@@ -111,5 +111,5 @@ export async function dropStream(
     await writer.write([marker, ...keys.map((chunk) => ({ type: 'del', key: chunk }) as const)]);
     deleted += keys.length;
   }
-  if (deleted >= COMPACTED_KEYS) await database.compactRange?.(range.gte, range.lt);
+  if (deleted >= COMPACTION_MIN_KEYS) await database.compactRange?.(range.gte, range.lt);
 }

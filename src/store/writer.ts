@@ -23,7 +23,7 @@ export class Writer {
     return this.#inOrder(() => this.#write(operations));
   }
 
-  /** Call it before the copy takes its snapshot, and the result after that is closed. */
+  /** Call it before a copy takes its snapshot. Call the returned function after the snapshot is closed. */
   beginCopy(): () => Promise<void> {
     const copy = Symbol();
     this.#copies.add(copy);
@@ -42,7 +42,7 @@ export class Writer {
 
   async #write(operations: readonly Operation[]): Promise<void> {
     await writeBatch(this.#database, operations);
-    // Only now, since a copy may have begun during the write.
+    // Checked after the write, since a copy may have begun meanwhile.
     if (this.#copies.size === 0) return;
     for (const { type, key } of operations) {
       if (type === 'del') this.#deleted.set(key, NO_VALUE);
@@ -50,7 +50,7 @@ export class Writer {
     }
   }
 
-  /** If another copy is still open, the keys are remembered again. */
+  /** Repeats the deletions. If another copy is still open, they are repeated after that one too. */
   #endCopies(copies: readonly symbol[]): Promise<void> {
     return this.#inOrder(async () => {
       for (const copy of copies) this.#copies.delete(copy);
