@@ -1,7 +1,7 @@
-import type { AbstractLevel, AbstractSnapshot } from 'abstract-level';
+import type { AbstractLevel } from 'abstract-level';
 import { Level } from 'level';
 import { CodedError } from '../base/errors.ts';
-import { KIB, MIB } from '../base/limits.ts';
+import { MIB } from '../base/limits.ts';
 import { StateDamage } from './damage.ts';
 
 export type Operation =
@@ -14,22 +14,9 @@ export type Database = AbstractLevel<string | Buffer | Uint8Array, string, Buffe
   compactRange?(start: string, end: string): Promise<void>;
 };
 
-export type Snapshot = AbstractSnapshot;
-
-export interface Scan {
-  readonly gte: string;
-  readonly lt?: string;
-  readonly lte?: string;
-  readonly reverse?: boolean;
-  readonly limit?: number;
-  readonly snapshot?: Snapshot;
-}
-
 /** Creates a database without opening it. */
 export type OpenLevel = (path: string) => Database;
 
-const PAGE_ENTRIES = 1_000;
-const PAGE_BYTES = 256 * KIB;
 const WRITE_BUFFER_BYTES = 8 * MIB;
 /** The least that `level` allows. An open table is mapped into memory, and holds its index there; the default of 1,000 maps 2 GiB. */
 const OPEN_FILES = 74;
@@ -91,55 +78,6 @@ export function isCorruption(error: unknown): boolean {
 
 function codeOf(error: unknown): string | null {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : null;
-}
-
-/** Use it instead of `get`, which can return an overwritten value: see the README. */
-export async function readValue(
-  database: Database,
-  key: string,
-  snapshot?: Snapshot,
-): Promise<Buffer | undefined> {
-  const [value] = await database.values({ gte: key, lte: key, limit: 1, snapshot }).all();
-  return value;
-}
-
-/** Iterates over a range. */
-export async function* scan(
-  database: Database,
-  options: Scan,
-  pageEntries = 256,
-): AsyncGenerator<readonly [key: string, value: Buffer], void, undefined> {
-  const iterator = database.iterator<string, Buffer>(options);
-  try {
-    for (;;) {
-      const page = await iterator.nextv(pageEntries);
-      if (page.length === 0) return;
-      yield* page;
-    }
-  } finally {
-    await iterator.close();
-  }
-}
-
-/** For a large range that is read to its end: pages save a promise for each entry, and `level` reads the next while one is used. */
-export async function* scanPages(
-  database: Database,
-  options: Scan,
-  pageEntries = PAGE_ENTRIES,
-): AsyncGenerator<readonly (readonly [key: string, value: Buffer])[], void, undefined> {
-  const paged = { ...options, highWaterMarkBytes: PAGE_BYTES };
-  const iterator = database.iterator<string, Buffer>(paged);
-  try {
-    for (let page = await iterator.nextv(pageEntries); page.length > 0; ) {
-      const next = iterator.nextv(pageEntries);
-      // It is not awaited if the caller stops.
-      next.catch(() => undefined);
-      yield page;
-      page = await next;
-    }
-  } finally {
-    await iterator.close();
-  }
 }
 
 /** The README explains why every batch is synced. `memory-level` ignores this option. */

@@ -1,39 +1,48 @@
 import { assert } from '../base/assert.ts';
 import type { CodedError } from '../base/errors.ts';
 import { ChunkJoiner } from './chunk-joiner.ts';
-import { type Database, type Snapshot, scanPages } from './database.ts';
+import type { Database } from './database.ts';
 import { encodeMark, type Head, readHead } from './head.ts';
-import { ROW_RANGE, STREAM_RANGE, streamHeadKey } from './keys.ts';
+import { DROP_RANGE, HEAD_KEY, ROW_RANGE, STREAM_HEAD_RANGE, STREAM_RANGE } from './keys.ts';
 import { checkRows, RunningDigest } from './row-index.ts';
 import type { AppliedMark } from './state-store.ts';
 import { StreamChecker } from './stream-checker.ts';
 import { encodeStreamHead, headBeforeFirst } from './stream-index.ts';
 import { FrameWriter, type Item } from './transfer.ts';
 import { unwrapValue, valueChecksum } from './value.ts';
+import { inLargePages, onlyKey, openView, type View } from './view.ts';
 
 /** Requests wait while a page is verified. */
 const PAGE_ENTRIES = 256;
 
+const ranges = {
+  head: onlyKey(HEAD_KEY),
+  drops: DROP_RANGE,
+  streamHeads: inLargePages(STREAM_HEAD_RANGE),
+  rows: inLargePages(ROW_RANGE),
+  chunks: inLargePages(STREAM_RANGE),
+};
+
 /**
- * Exports a snapshot of the database as frames, while writes continue. `done` is called once when the export ends.
+ * Exports a view of the database as frames, while writes continue. `done` is called once when the export ends.
  * `failed` converts a read error.
  */
 export async function exportFrom(
   database: Database,
-  done: () => Promise<void>,
+  done: () => void,
   failed: (error: unknown) => CodedError,
 ): Promise<{ readonly mark: AppliedMark; readonly chunks: AsyncIterable<Uint8Array> }> {
-  const snapshot = database.snapshot();
+  const view = openView(database, ranges);
   const close = async (): Promise<void> => {
-    await snapshot.close();
-    await done();
+    await view.close();
+    done();
   };
   try {
-    const head = await readHead(database, snapshot);
+    const head = await readHead(view.head);
     assert(head !== null, 'a state that is exported has a head');
     return {
       mark: head.mark,
-      chunks: closingAfter(frames(itemPages(database, snapshot, head)), close, failed),
+      chunks: closingAfter(frames(itemPages(view, head)), close, failed),
     };
   } catch (error) {
     await close();
@@ -51,18 +60,20 @@ async function* frames(pages: AsyncIterable<readonly Item[]>): AsyncGenerator<Ui
 }
 
 /** Throws if a value is missing or damaged, so that no damage is copied. */
-async function* itemPages(
-  database: Database,
-  snapshot: Snapshot,
-  head: Head,
-): AsyncGenerator<readonly Item[]> {
+async function* itemPages(view: View<keyof typeof ranges>, head: Head): AsyncGenerator<readonly Item[]> {
   yield [{ kind: 'mark', content: encodeMark(head.mark) }];
-  const checker = await StreamChecker.begin(database, snapshot);
-  // The heads of other streams can be computed from their records.
-  for (const [stream, head] of checker.trimmed())
-    yield [{ kind: 'value', key: streamHeadKey(stream), content: encodeStreamHead(headBeforeFirst(head)) }];
+  const checker = await StreamChecker.begin(view.drops);
+  for await (const page of view.streamHeads.pages(PAGE_ENTRIES)) {
+    yield page.flatMap(([key, value]) => {
+      const stream = checker.expect(key, value);
+      // The head of a stream that is not trimmed can be computed from its records.
+      return stream.first === 1
+        ? []
+        : { kind: 'value', key, content: encodeStreamHead(headBeforeFirst(stream)) };
+    });
+  }
   const rows = new RunningDigest();
-  for await (const page of scanPages(database, { ...ROW_RANGE, snapshot }, PAGE_ENTRIES)) {
+  for await (const page of view.rows.pages(PAGE_ENTRIES)) {
     yield page.map(([key, value]) => {
       const content = unwrapValue(key, value);
       rows.add(valueChecksum(value));
@@ -71,7 +82,7 @@ async function* itemPages(
   }
   checkRows(rows.value, head.rows);
   const joiner = new ChunkJoiner();
-  for await (const page of scanPages(database, { ...STREAM_RANGE, snapshot }, PAGE_ENTRIES)) {
+  for await (const page of view.chunks.pages(PAGE_ENTRIES)) {
     const joined = page.map(([key, value]) => {
       const content = checker.take(key, value);
       return content && joiner.add(key, content);

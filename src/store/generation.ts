@@ -6,7 +6,6 @@ import { readRowPages } from './row-pages.ts';
 import type { TableSums } from './state-seal.ts';
 import type { StreamIndex } from './stream-index.ts';
 import type { VerifiedState } from './verify.ts';
-import { Writer } from './writer.ts';
 
 /**
  * One state directory. After an install it stays open until its last reader is done, so that the install does not
@@ -15,8 +14,6 @@ import { Writer } from './writer.ts';
 export class Generation {
   readonly number: number;
   readonly database: Database;
-  /** All writes to the database go through it. */
-  readonly writer: Writer;
   /** Checksums of the tables that existed when the directory was opened. */
   readonly tables: TableSums;
   readonly rows: RowIndex;
@@ -30,7 +27,6 @@ export class Generation {
     this.number = number;
     this.tables = tables;
     this.database = database;
-    this.writer = new Writer(database);
     this.head = state.head;
     this.rows = state.rows;
     this.streams = state.streams;
@@ -39,11 +35,9 @@ export class Generation {
   /** All rows as of the newest batch. Throws `StateDamage`. */
   async *rowPages(): StoredRows {
     const release = this.hold();
-    const snapshot = this.database.snapshot();
     try {
-      yield* readRowPages(this.database, { snapshot });
+      yield* readRowPages(this.database);
     } finally {
-      await snapshot.close();
       release();
     }
   }

@@ -1,8 +1,7 @@
 import { StateDamage } from './damage.ts';
-import { type Database, readValue, type Snapshot } from './database.ts';
-import { HEAD_KEY } from './keys.ts';
 import type { AppliedMark } from './state-store.ts';
 import { unwrapValue } from './value.ts';
+import type { Cursor } from './view.ts';
 
 /** Summary of the whole state, written with every batch. */
 export interface Head {
@@ -102,10 +101,10 @@ export function decodeDigest(bytes: Buffer): RowDigest {
   return { count: bytes.readDoubleLE(0), xor: bytes.readUInt32LE(8), sum: bytes.readUInt32LE(12) };
 }
 
-/** Returns null if the database is empty. */
-export async function readHead(database: Database, snapshot?: Snapshot): Promise<Head | null> {
-  const value = await readValue(database, HEAD_KEY, snapshot);
-  return value === undefined ? null : decodeHead(unwrapValue(HEAD_KEY, value));
+/** `cursor`: of `HEAD_KEY`. Returns null if the database is empty. */
+export async function readHead(cursor: Cursor): Promise<Head | null> {
+  const entry = await cursor.first();
+  return entry === undefined ? null : decodeHead(unwrapValue(...entry));
 }
 
 export function encodeLink(link: Link): Buffer {

@@ -1,6 +1,5 @@
 import type { Clock, Timer } from '../base/clock.ts';
 import { KIB } from '../base/limits.ts';
-import { readValue, scan } from './database.ts';
 import type { Generation } from './generation.ts';
 import {
   chunkKey,
@@ -14,6 +13,7 @@ import {
 import { checkEnd, extendByChunk } from './stream-checker.ts';
 import { decodeStreamHead, emptyStream, headBeforeFirst, type StreamHead } from './stream-index.ts';
 import { unwrapValue } from './value.ts';
+import { onlyKey, openView, readKeys, scan } from './view.ts';
 
 /** At most 1 MiB/s, so that other work is not disturbed; 1 TiB takes twelve days. */
 const STEP_BYTES = 256 * KIB;
@@ -115,7 +115,7 @@ async function readRows({ database }: Generation, after: string): Promise<ScrubP
   let bytes = 0;
   let last = after;
   const range = { gt: after, lt: ROW_RANGE.lt, limit: 16 * STEP_VALUES };
-  for await (const [key, value] of database.iterator<string, Buffer>(range)) {
+  for await (const [key, value] of scan(database, range)) {
     unwrapValue(key, value);
     last = key;
     bytes += value.length;
@@ -125,7 +125,7 @@ async function readRows({ database }: Generation, after: string): Promise<ScrubP
 }
 
 async function findStream({ database }: Generation, after: string): Promise<ScrubPosition> {
-  const [key] = await database.keys({ gt: after, lt: STREAM_HEAD_RANGE.lt, limit: 1 }).all();
+  const [key] = await readKeys(database, { gt: after, lt: STREAM_HEAD_RANGE.lt, limit: 1 });
   if (key === undefined) return { kind: 'done' };
   return { kind: 'stream', stream: withoutPrefix(key), reached: emptyStream };
 }
@@ -136,18 +136,20 @@ async function readChunks(
   from: StreamHead,
 ): Promise<ScrubPosition> {
   const headKey = streamHeadKey(stream);
-  const snapshot = database.snapshot();
+  const view = openView(database, {
+    head: onlyKey(headKey),
+    dropMarker: onlyKey(dropKey(stream)),
+    chunks: { gte: chunkKey(stream, from.last + 1), lt: streamRange(stream).lt, limit: STEP_VALUES },
+  });
   try {
-    const value = await readValue(database, headKey, snapshot);
-    const going = await readValue(database, dropKey(stream), snapshot);
-    if (value === undefined || going !== undefined) return { kind: 'between', after: headKey };
-    const head = decodeStreamHead(unwrapValue(headKey, value));
+    const stored = await view.head.first();
+    const marker = await view.dropMarker.first();
+    if (stored === undefined || marker !== undefined) return { kind: 'between', after: headKey };
+    const head = decodeStreamHead(unwrapValue(...stored));
     // The stream may have been trimmed since the last step.
     let reached = from.last + 1 < head.first ? headBeforeFirst(head) : from;
     let bytes = 0;
-    const { lt } = streamRange(stream);
-    const range = { gte: chunkKey(stream, reached.last + 1), lt, limit: STEP_VALUES, snapshot };
-    for await (const [key, chunk] of scan(database, range, 16)) {
+    for await (const [key, chunk] of view.chunks.entries(16)) {
       reached = extendByChunk(stream, reached, key, unwrapValue(key, chunk));
       bytes += chunk.length;
       if (bytes >= STEP_BYTES) break;
@@ -157,6 +159,6 @@ async function readChunks(
     checkEnd(stream, reached, head);
     return { kind: 'between', after: headKey };
   } finally {
-    await snapshot.close();
+    await view.close();
   }
 }

@@ -11,7 +11,7 @@ export interface ReadRange {
 }
 
 /**
- * Reads records of a stream from the staged changes and from `level`. `queue` and the database snapshot are taken in
+ * Reads records of a stream from the staged changes and from `level`. `queue` and the view of the database are taken in
  * the same turn, so no concurrent write is missed or seen twice.
  */
 export async function readThrough(
@@ -29,15 +29,9 @@ export async function readThrough(
   const last = (staged[0]?.firstSequence ?? streams.headOf(stream).last + 1) - 1;
   const below = { from, to: Math.min(range.to, last), limit: range.limit - newest.length };
   if (dropped || below.from > below.to || below.limit === 0) return wanted;
-  const snapshot = database.snapshot();
-  try {
-    const view = { database, snapshot };
-    if (range.fromEnd === true) return [...(await readLast(view, stream, below)), ...newest];
-    const oldest = await readFirst(view, stream, below);
-    return [...oldest, ...wanted.slice(0, range.limit - oldest.length)];
-  } finally {
-    await snapshot.close();
-  }
+  if (range.fromEnd === true) return [...(await readLast(database, stream, below)), ...newest];
+  const oldest = await readFirst(database, stream, below);
+  return [...oldest, ...wanted.slice(0, range.limit - oldest.length)];
 }
 
 /** Copies at most `limit` records. `staged`: consecutive parts of one stream. */

@@ -13,6 +13,7 @@ import {
   openDatabase,
   openLevelOnDisk,
   readError,
+  writeBatch,
 } from './database.ts';
 import { exportFrom } from './export.ts';
 import { Generation } from './generation.ts';
@@ -37,7 +38,7 @@ import { type RowReader, verifyState } from './verify.ts';
 /** Staged changes are written after this delay, or at once when they reach `BATCH_BYTES`. */
 const FLUSH_DELAY_MS = 150;
 const BATCH_BYTES = 1 * MIB;
-/** Maximum number of concurrent exports; each one keeps old data of its snapshot on disk. */
+/** Maximum number of concurrent exports; each one keeps the tables of its view on disk. */
 const MAX_EXPORTS = 8;
 
 export interface StateOptions {
@@ -194,10 +195,8 @@ class LevelState implements StateStore {
       throw new CodedError('UNAVAILABLE', 'The state is empty: there is nothing to copy.');
     const release = generation.hold();
     this.#exports++;
-    const endCopy = generation.writer.beginCopy();
-    const done = async (): Promise<void> => {
+    const done = (): void => {
       this.#exports--;
-      await endCopy().catch((error: unknown) => this.#fail(error));
       release();
     };
     return exportFrom(generation.database, done, (error) => this.#reportReadError(error));
@@ -242,7 +241,6 @@ class LevelState implements StateStore {
       await this.#writing;
       await this.#scrub?.stop();
       await this.#install?.abort();
-      await this.#generation.writer.close().catch((error: unknown) => this.#fail(error));
       await this.#generation.database.close();
       await this.#replacing;
     }
@@ -305,12 +303,12 @@ class LevelState implements StateStore {
   async #writePending(generation: Generation, pending: PendingBatch): Promise<void> {
     // Not in the same batch, since a long stream has too many keys. After a crash, the log is replayed and drops the
     // rest.
-    for (const stream of pending.drops) await dropStream(generation, stream);
+    for (const stream of pending.drops) await dropStream(generation.database, stream);
     const trims = await prepareTrims(generation.database, generation.streams, pending);
     const { operations, head } = makeBatch(pending, generation.head, generation, trims);
     const digest = digestText(generation);
     const startMs = this.#clock.monotonicMs();
-    await generation.writer.write(operations);
+    await writeBatch(generation.database, operations);
     const durationMs = this.#clock.monotonicMs() - startMs;
     this.#options.onBatch?.({ durationMs, bytes: pending.bytes });
     generation.head = head;

@@ -1,42 +1,53 @@
+import { CodedError } from '../base/errors.ts';
 import { decodeChunk } from './chunk.ts';
 import { StateDamage } from './damage.ts';
-import { type Database, type Snapshot, scan } from './database.ts';
-import { DROP_RANGE, firstSequenceOf, STREAM_HEAD_RANGE, streamOfChunk, withoutPrefix } from './keys.ts';
+import { firstSequenceOf, streamOfChunk, withoutPrefix } from './keys.ts';
 import {
   chainRecord,
   decodeStreamHead,
   emptyStream,
   headBeforeFirst,
   type StreamHead,
+  StreamIndex,
 } from './stream-index.ts';
 import { unwrapValue } from './value.ts';
+import type { Cursor } from './view.ts';
 
 /**
  * Verifies the chunks of all streams, in key order. Throws `StateDamage` if a value is damaged or if a chunk, the end
  * of a stream or a whole stream is missing.
  */
 export class StreamChecker {
-  readonly #heads: ReadonlyMap<string, StreamHead>;
+  readonly #heads = new StreamIndex();
   /** Streams being deleted; their chunks are ignored. */
   readonly #dropped: ReadonlySet<string>;
   #stream: string | null = null;
   #reached: StreamHead = emptyStream;
-  #verified = 0;
+  /** Number of streams with records that are not verified yet. */
+  #remaining = 0;
 
-  private constructor(heads: ReadonlyMap<string, StreamHead>, dropped: ReadonlySet<string>) {
-    this.#heads = heads;
+  private constructor(dropped: ReadonlySet<string>) {
     this.#dropped = dropped;
   }
 
-  static async begin(database: Database, snapshot: Snapshot): Promise<StreamChecker> {
+  static async begin(dropMarkers: Cursor): Promise<StreamChecker> {
     const dropped = new Set<string>();
-    for await (const [key] of scan(database, { ...DROP_RANGE, snapshot })) dropped.add(withoutPrefix(key));
-    const heads = new Map<string, StreamHead>();
-    for await (const [key, value] of scan(database, { ...STREAM_HEAD_RANGE, snapshot }, 1_000)) {
-      const stream = withoutPrefix(key);
-      if (!dropped.has(stream)) heads.set(stream, decodeStreamHead(unwrapValue(key, value)));
-    }
-    return new StreamChecker(heads, dropped);
+    for await (const [key] of dropMarkers.entries()) dropped.add(withoutPrefix(key));
+    return new StreamChecker(dropped);
+  }
+
+  /** Call it with every stored head, before the chunks. Throws UNAVAILABLE if the stream also has a drop marker: see the README. */
+  expect(key: string, value: Buffer): StreamHead {
+    const stream = withoutPrefix(key);
+    if (this.#dropped.has(stream))
+      throw new CodedError(
+        'UNAVAILABLE',
+        `The state cannot be copied until the interrupted deletion of ${stream} is complete.`,
+      );
+    const head = decodeStreamHead(unwrapValue(key, value));
+    this.#heads.put(stream, value);
+    if (head.first <= head.last) this.#remaining++;
+    return head;
   }
 
   /** Verifies a chunk and returns its content, or null if its stream is being dropped. */
@@ -49,26 +60,18 @@ export class StreamChecker {
     return content;
   }
 
-  /** Returns the heads of trimmed streams. */
-  *trimmed(): Iterable<readonly [stream: string, head: StreamHead]> {
-    for (const [stream, head] of this.#heads) if (head.first > 1) yield [stream, head];
-  }
-
   end(): void {
     this.#next(null);
-    const expected = [...this.#heads.values()].filter(({ first, last }) => first <= last).length;
-    if (this.#verified < expected) {
-      throw new StateDamage('gap', `${expected - this.#verified} streams are missing.`);
-    }
+    if (this.#remaining > 0) throw new StateDamage('gap', `${this.#remaining} streams are missing.`);
   }
 
   #next(stream: string | null): void {
     if (this.#stream !== null) {
-      checkEnd(this.#stream, this.#reached, this.#heads.get(this.#stream) ?? emptyStream);
-      this.#verified++;
+      checkEnd(this.#stream, this.#reached, this.#heads.headOf(this.#stream));
+      this.#remaining--;
     }
     this.#stream = stream;
-    this.#reached = headBeforeFirst(this.#heads.get(stream ?? '') ?? emptyStream);
+    this.#reached = headBeforeFirst(this.#heads.headOf(stream ?? ''));
   }
 }
 

@@ -1,18 +1,13 @@
 import { decodeChunk } from './chunk.ts';
 import { StateDamage } from './damage.ts';
-import { type Database, type Snapshot, scan } from './database.ts';
+import type { Database } from './database.ts';
 import { chunkKey, firstSequenceOf, streamRange } from './keys.ts';
 import type { StreamRecord } from './state-store.ts';
 import { unwrapValue } from './value.ts';
+import { type Entry, openView, scan } from './view.ts';
 
 /** `level` also ends a page at 16 KiB. */
 const PAGE_CHUNKS = 64;
-
-/** A snapshot of the database. */
-export interface SnapshotView {
-  readonly database: Database;
-  readonly snapshot: Snapshot;
-}
 
 /** An inclusive range of existing records; `limit` is at least 1. */
 export interface SequenceRange {
@@ -21,25 +16,24 @@ export interface SequenceRange {
   readonly limit: number;
 }
 
-/* Sequences are consecutive, so both functions throw `StateDamage` (`gap`) if a record is missing. */
+/*
+ * Sequences are consecutive, so both functions throw `StateDamage` (`gap`) if a record is missing. Both read the database as it is
+ * when they are called.
+ */
 
 /** Returns the first records of the range, ascending. */
 export async function readFirst(
-  view: SnapshotView,
+  database: Database,
   stream: string,
   range: SequenceRange,
 ): Promise<StreamRecord[]> {
   const found: StreamRecord[] = [];
-  const { database, snapshot } = view;
-  const gte = await chunkAtOrBefore(view, stream, range.from);
-  const lte = chunkKey(stream, range.to);
-  const oldestFirst = { gte, lte, limit: mostChunks(range), snapshot };
-  for await (const [key, value] of scan(database, oldestFirst, PAGE_CHUNKS)) {
+  for await (const [key, value] of chunksFrom(database, stream, range)) {
     for (const record of decodeChunk(unwrapValue(key, value), firstSequenceOf(key))) {
       if (record.sequence < range.from || record.sequence > range.to) continue;
       checkNext(stream, record.sequence, (found.at(-1)?.sequence ?? range.from - 1) + 1);
       found.push(record);
-      if (found.length === range.limit) return found;
+      if (found.length === range.limit || record.sequence === range.to) return found;
     }
   }
   checkLast(stream, found.at(-1)?.sequence ?? range.from - 1, range.to);
@@ -48,7 +42,7 @@ export async function readFirst(
 
 /** Returns the last records of the range, ascending. */
 export async function readLast(
-  view: SnapshotView,
+  database: Database,
   stream: string,
   range: SequenceRange,
 ): Promise<StreamRecord[]> {
@@ -59,9 +53,8 @@ export async function readLast(
     lte: chunkKey(stream, range.to),
     reverse: true,
     limit: mostChunks(range),
-    snapshot: view.snapshot,
   };
-  for await (const [key, value] of scan(view.database, newestFirst, PAGE_CHUNKS)) {
+  for await (const [key, value] of scan(database, newestFirst, PAGE_CHUNKS)) {
     const firstSequence = firstSequenceOf(key);
     for (const record of decodeChunk(unwrapValue(key, value), firstSequence).reverse()) {
       if (record.sequence > range.to || record.sequence < range.from) continue;
@@ -83,16 +76,19 @@ function mostChunks({ from, to, limit }: SequenceRange): number {
   return Math.min(limit, to - from + 1);
 }
 
-async function chunkAtOrBefore(
-  { database, snapshot }: SnapshotView,
-  stream: string,
-  sequence: number,
-): Promise<string> {
-  const lte = chunkKey(stream, sequence);
-  const [key] = await database
-    .keys({ gte: streamRange(stream).gte, lte, reverse: true, limit: 1, snapshot })
-    .all();
-  return key ?? lte;
+/** Begins with the chunk that contains the first record of the range. */
+async function* chunksFrom(database: Database, stream: string, range: SequenceRange): AsyncGenerator<Entry> {
+  const from = chunkKey(stream, range.from);
+  const view = openView(database, {
+    containing: { gte: streamRange(stream).gte, lte: from, reverse: true, limit: 1 },
+    later: { gt: from, lte: chunkKey(stream, range.to), limit: mostChunks(range) - 1 },
+  });
+  try {
+    yield* view.containing.entries(1);
+    yield* view.later.entries(PAGE_CHUNKS);
+  } finally {
+    await view.close();
+  }
 }
 
 function checkNext(stream: string, found: number, expected: number): void {

@@ -1,8 +1,7 @@
 /** Removes records from the start of a stream, or a whole stream. */
 import { assert } from '../base/assert.ts';
 import { decodeChunk } from './chunk.ts';
-import { type Database, type Operation, scan } from './database.ts';
-import type { Generation } from './generation.ts';
+import { type Database, type Operation, writeBatch } from './database.ts';
 import { chunkKey, dropKey, streamRange } from './keys.ts';
 import type { PendingBatch } from './pending.ts';
 import { RecordList } from './record-list.ts';
@@ -16,6 +15,7 @@ import {
   type StreamIndex,
 } from './stream-index.ts';
 import { unwrapValue, wrapValue } from './value.ts';
+import { readKeys, scan } from './view.ts';
 
 /** How a batch trims one stream. */
 export interface Trim {
@@ -92,10 +92,7 @@ const COMPACTION_MIN_KEYS = 10_000;
  * Deletes all chunks of a stream, newest first, so that the rest has no gap if the process stops. Each page is one
  * synced batch. The drop marker is removed together with the stream head.
  */
-export async function dropStream(
-  { database, writer }: Pick<Generation, 'database' | 'writer'>,
-  stream: string,
-): Promise<void> {
+export async function dropStream(database: Database, stream: string): Promise<void> {
   const range = streamRange(stream);
   const key = dropKey(stream);
   const marker: Operation = { type: 'put', key, value: wrapValue(key, new Uint8Array(0)) };
@@ -103,12 +100,15 @@ export async function dropStream(
   // Each page begins at a key that is still there: from any other, `level` would step over all that were deleted so far. One iterator for all
   // pages would hold a snapshot; the README says why that is avoided.
   for (let lte: string | undefined = range.lt; lte !== undefined; ) {
-    const keys: string[] = await database
-      .keys({ gte: range.gte, lte, reverse: true, limit: PAGE_KEYS + 1 })
-      .all();
+    const keys: string[] = await readKeys(database, {
+      gte: range.gte,
+      lte,
+      reverse: true,
+      limit: PAGE_KEYS + 1,
+    });
     if (keys.length === 0) return;
     [lte] = keys.splice(PAGE_KEYS);
-    await writer.write([marker, ...keys.map((chunk) => ({ type: 'del', key: chunk }) as const)]);
+    await writeBatch(database, [marker, ...keys.map((chunk) => ({ type: 'del', key: chunk }) as const)]);
     deleted += keys.length;
   }
   if (deleted >= COMPACTION_MIN_KEYS) await database.compactRange?.(range.gte, range.lt);

@@ -1,7 +1,8 @@
 import t from 'tap';
 import type { Disk } from '../../src/base/disk.ts';
 import { seededRandom } from '../../src/base/prng.ts';
-import { openDatabase, scan, writeBatch } from '../../src/store/database.ts';
+import { openDatabase, writeBatch } from '../../src/store/database.ts';
+import { scan } from '../../src/store/view.ts';
 import { MachineDisk } from './disk.ts';
 import { Host } from './host.ts';
 import { SECTOR_BYTES } from './inode.ts';
@@ -146,7 +147,7 @@ t.test('level: ranges, reversed ones, limits and snapshots', async (t) => {
     return keys.join('');
   };
   t.equal(await keysOf({ gte: 'b', lt: 'd' }), 'b');
-  t.equal(await keysOf({ gte: 'b', lt: 'd', snapshot }), 'bc');
+  t.strictSame(await database.keys({ gte: 'b', lt: 'd', snapshot }).all(), ['b', 'c']);
   t.equal(await keysOf({ gte: 'a', lte: 'd', reverse: true }), 'dba');
   t.equal(await keysOf({ gte: 'a', lt: 'z', limit: 2 }), 'ab');
 });

@@ -6,7 +6,6 @@ import { openDatabase, openLevelOnDisk, writeBatch } from '../../src/store/datab
 import { chunkKey, dropKey } from '../../src/store/keys.ts';
 import { RecordList } from '../../src/store/record-list.ts';
 import { dropStream } from '../../src/store/stream-trim.ts';
-import { Writer } from '../../src/store/writer.ts';
 
 t.test('drop: passes once over a long stream, and frees its space', async (t) => {
   const path = t.testdir();
@@ -22,8 +21,8 @@ t.test('drop: passes once over a long stream, and frees its space', async (t) =>
   // Moves the chunks from the journal into a table.
   await database.close();
   await database.open();
-  const iterators = t.capture(database, 'keys', database.keys);
-  await dropStream({ database, writer: new Writer(database) }, 'g:2');
+  const iterators = t.capture(database, 'iterator', database.iterator);
+  await dropStream(database, 'g:2');
   t.strictSame(
     iterators()
       .slice(1)

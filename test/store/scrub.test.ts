@@ -8,6 +8,7 @@ import { verifyState } from '../../src/store/verify.ts';
 /** Returns the pauses of one pass over an empty state if each step takes this long. */
 async function pausesAfterSteps(stepMs: number): Promise<readonly number[]> {
   const database = new MemoryLevel<string, Buffer>({ keyEncoding: 'utf8', valueEncoding: 'buffer' });
+  await database.open();
   const generation = new Generation(1, database, await verifyState(database));
   const pauses: number[] = [];
   let nowMs = 0;

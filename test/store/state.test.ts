@@ -186,16 +186,16 @@ function conformance(kind: BackendKind): void {
     const backend = kind.make(t);
     let gate: Promise<void> | null = null;
     backend.onOpen = (database) => {
-      const makeIterator = database.keys.bind(database) as typeof database.keys<string>;
-      database.keys = ((options: Parameters<typeof makeIterator>[0]) => {
+      const makeIterator = database.iterator.bind(database) as typeof database.iterator<string, Buffer>;
+      database.iterator = ((options: Parameters<typeof makeIterator>[0]) => {
         const iterator = makeIterator(options);
-        const all = iterator.all.bind(iterator) as () => Promise<string[]>;
-        iterator.all = async () => {
+        const nextv = iterator.nextv.bind(iterator);
+        iterator.nextv = async (size: number) => {
           await gate;
-          return all();
+          return nextv(size);
         };
         return iterator;
-      }) as typeof database.keys;
+      }) as typeof database.iterator;
     };
     const store = await backend.open();
     const extend = async (from: number, to: number): Promise<void> => {
