@@ -16,6 +16,8 @@ const LINKS_KEPT = 1_024;
 export interface Batch {
   readonly operations: readonly Operation[];
   readonly head: Head;
+  /** Streams that get a drop marker. */
+  readonly dropped: readonly string[];
 }
 
 /** The in-memory indexes of the current state. */
@@ -31,15 +33,16 @@ export function digestText({ rows, streams }: Indexes): string {
 
 /**
  * Creates the batch that writes `pending` after `before` and updates the indexes. The caller must write it before any
- * other.
+ * other. `obsolete`: keys that are deleted first.
  */
 export function makeBatch(
   pending: PendingBatch,
   before: Head | null,
   { rows, streams }: Indexes,
   trims: ReadonlyMap<string, Trim>,
+  obsolete: readonly string[],
 ): Batch {
-  const operations: Operation[] = [];
+  const operations = obsolete.map((key): Operation => ({ type: 'del', key }));
   for (const key of pending.deletes) {
     operations.push({ type: 'del', key: rowKey(key) });
     rows.delete(key);
@@ -50,8 +53,13 @@ export function makeBatch(
     operations.push({ type: 'put', key: fullKey, value });
     rows.put(key, valueChecksum(value));
   }
+  const dropped = [...pending.drops].filter(
+    (stream) => streams.has(stream) && !pending.streams.has(stream) && !pending.trims.has(stream),
+  );
+  for (const key of dropped.map(dropKey))
+    operations.push({ type: 'put', key, value: wrapValue(key, new Uint8Array(0)) });
   for (const stream of pending.drops) {
-    operations.push({ type: 'del', key: streamHeadKey(stream) }, { type: 'del', key: dropKey(stream) });
+    operations.push({ type: 'del', key: streamHeadKey(stream) });
     streams.drop(stream);
   }
   for (const [stream, { firstSequence, records }] of pending.streams) {
@@ -69,7 +77,7 @@ export function makeBatch(
   }
   const digest = wrapValue(STREAMS_KEY, encodeDigest(streams.digest));
   operations.push({ type: 'put', key: STREAMS_KEY, value: digest });
-  return closeBatch(operations, pending, before, rows);
+  return { ...closeBatch(operations, pending, before, rows), dropped };
 }
 
 function closeBatch(
@@ -77,7 +85,7 @@ function closeBatch(
   { mark, drops }: PendingBatch,
   before: Head | null,
   rows: RowIndex,
-): Batch {
+): Omit<Batch, 'dropped'> {
   const number = (before?.batch.number ?? 0) + 1;
   const chainBefore = before?.batch.chain ?? 0;
   const chain = crc32c(encodeMark(mark), contentChecksum(operations, drops, chainBefore));

@@ -5,6 +5,7 @@ import type { RowIndex } from './row-index.ts';
 import { readRowPages } from './row-pages.ts';
 import type { TableSums } from './state-seal.ts';
 import type { StreamIndex } from './stream-index.ts';
+import { Sweeper } from './sweeper.ts';
 import type { VerifiedState } from './verify.ts';
 
 /**
@@ -18,6 +19,7 @@ export class Generation {
   readonly tables: TableSums;
   readonly rows: RowIndex;
   readonly streams: StreamIndex;
+  readonly sweeper: Sweeper;
   /** Head of the newest written batch. */
   head: Head | null;
   #readers = 0;
@@ -30,6 +32,7 @@ export class Generation {
     this.head = state.head;
     this.rows = state.rows;
     this.streams = state.streams;
+    this.sweeper = new Sweeper(database, state.dropped);
   }
 
   /** All rows as of the newest batch. Throws `StateDamage`. */
@@ -52,6 +55,11 @@ export class Generation {
       this.#readers--;
       if (this.#readers === 0) this.#retire?.();
     };
+  }
+
+  async close(): Promise<void> {
+    await this.sweeper.stop();
+    await this.database.close();
   }
 
   /** Resolves when no reader is left. */

@@ -32,7 +32,7 @@ import { Scrub } from './scrub.ts';
 import { readThrough } from './staged-reader.ts';
 import { confirmOpened, verifySeal, writeSeal } from './state-seal.ts';
 import type { AppliedMark, SnapshotInstall, StateStore, StateWatcher, StreamRecord } from './state-store.ts';
-import { dropStream, prepareTrims } from './stream-trim.ts';
+import { prepareTrims } from './stream-trim.ts';
 import { type RowReader, verifyState } from './verify.ts';
 
 /** Staged changes are written after this delay, or at once when they reach `BATCH_BYTES`. */
@@ -212,7 +212,7 @@ class LevelState implements StateStore {
       await this.#disk.remove(stateDirectory(number));
       const database = await openDirectory(this.#options, number, true);
       this.#install = new Install(database, {
-        commit: (state) => this.#replace(new Generation(number, database, state)),
+        commit: (state) => this.#replace(new Generation(number, database, { ...state, dropped: [] })),
         abort: () => this.#abortInstall(number, database),
       });
       return this.#install;
@@ -241,7 +241,7 @@ class LevelState implements StateStore {
       await this.#writing;
       await this.#scrub?.stop();
       await this.#install?.abort();
-      await this.#generation.database.close();
+      await this.#generation.close();
       await this.#replacing;
     }
     if (this.#failure !== null) throw this.#failure;
@@ -275,20 +275,20 @@ class LevelState implements StateStore {
         for (const waiter of pending.waiters) waiter.resolve();
       }
     } catch (error) {
-      if (isCorruption(error) || error instanceof StateDamage) await this.#discardCorruptState();
-      this.#fail(error);
+      await this.#failWrite(error);
     } finally {
       this.#writing = null;
     }
   }
 
   /** Discards a corrupt state, which would fail again at every start. The next start begins with an empty one. */
-  async #discardCorruptState(): Promise<void> {
+  async #failWrite(error: unknown): Promise<void> {
     try {
-      await discardState(this.#disk);
+      if (isCorruption(error) || error instanceof StateDamage) await discardState(this.#disk);
     } catch {
       // The error of the write is reported; the next start finds the damage again.
     }
+    this.#fail(error);
   }
 
   #isDue(pending: PendingBatch): boolean {
@@ -301,17 +301,18 @@ class LevelState implements StateStore {
   }
 
   async #writePending(generation: Generation, pending: PendingBatch): Promise<void> {
-    // Not in the same batch, since a long stream has too many keys. After a crash, the log is replayed and drops the
-    // rest.
-    for (const stream of pending.drops) await dropStream(generation.database, stream);
+    const obsolete = await generation.sweeper.handOver(pending);
     const trims = await prepareTrims(generation.database, generation.streams, pending);
-    const { operations, head } = makeBatch(pending, generation.head, generation, trims);
+    const { operations, head, dropped } = makeBatch(pending, generation.head, generation, trims, obsolete);
     const digest = digestText(generation);
     const startMs = this.#clock.monotonicMs();
     await writeBatch(generation.database, operations);
+    // A failed write of the sweeper may have torn the journal before this batch.
+    if (this.#failure !== null) throw this.#failure;
     const durationMs = this.#clock.monotonicMs() - startMs;
     this.#options.onBatch?.({ durationMs, bytes: pending.bytes });
     generation.head = head;
+    generation.sweeper.sweep(dropped, (error) => this.#failWrite(error));
     if (pending.checkpoint) this.#watcher?.digest(head.mark.index, digest);
   }
 
@@ -326,6 +327,8 @@ class LevelState implements StateStore {
   async #replace(next: Generation): Promise<void> {
     const mark = next.head?.mark ?? null;
     assert(mark !== null, 'an installed copy has a mark');
+    // Damage that it found later would discard the new state.
+    await this.#generation.sweeper.stop();
     await this.flush();
     await this.#disk.syncDirectory('.');
     try {
@@ -352,7 +355,7 @@ class LevelState implements StateStore {
   async #remove(old: Generation): Promise<void> {
     try {
       await old.retired();
-      await old.database.close();
+      await old.close();
       await this.#disk.remove(stateDirectory(old.number));
       await this.#disk.syncDirectory('.');
     } catch (error) {

@@ -86,6 +86,10 @@ export class StreamIndex {
     return this.#digest.value;
   }
 
+  has(stream: string): boolean {
+    return this.#values.get(stream) !== undefined;
+  }
+
   headOf(stream: string): StreamHead {
     const value = this.#values.get(stream);
     if (value === undefined) return emptyStream;

@@ -1,8 +1,8 @@
-/** Removes records from the start of a stream, or a whole stream. */
+/** Removes records from the start of a stream. */
 import { assert } from '../base/assert.ts';
 import { decodeChunk } from './chunk.ts';
-import { type Database, type Operation, writeBatch } from './database.ts';
-import { chunkKey, dropKey, streamRange } from './keys.ts';
+import type { Database } from './database.ts';
+import { chunkKey, streamRange } from './keys.ts';
 import type { PendingBatch } from './pending.ts';
 import { RecordList } from './record-list.ts';
 import { extendByChunk } from './stream-checker.ts';
@@ -14,8 +14,8 @@ import {
   type StreamHead,
   type StreamIndex,
 } from './stream-index.ts';
-import { unwrapValue, wrapValue } from './value.ts';
-import { readKeys, scan } from './view.ts';
+import { unwrapValue } from './value.ts';
+import { scan } from './view.ts';
 
 /** How a batch trims one stream. */
 export interface Trim {
@@ -64,7 +64,8 @@ async function prepareTrim(
   let reached = headBeforeFirst(head);
   const { lt } = streamRange(stream);
   const range = { gte: chunkKey(stream, head.first), lt: below > head.last ? lt : chunkKey(stream, below) };
-  for await (const [key, value] of scan(database, range, 16)) {
+  // A stream without stored records may still have chunks from before a drop.
+  for await (const [key, value] of head.first > head.last ? [] : scan(database, range, 16)) {
     const content = unwrapValue(key, value);
     const records = decodeChunk(content, reached.last + 1);
     const end = reached.last + records.length;
@@ -82,34 +83,4 @@ async function prepareTrim(
   for (const record of appended.slice(0, skipped)) reached = chainRecord(reached, record);
   assert(reached.last === below - 1, 'what is trimmed was all read');
   return { front: { first: below, base: reached.chain }, deletes, rest, skipped };
-}
-
-const PAGE_KEYS = 1_000;
-/** A drop of this many keys ends with a compaction, because reads of the adjacent streams may scan deleted keys until then. */
-const COMPACTION_MIN_KEYS = 10_000;
-
-/**
- * Deletes all chunks of a stream, newest first, so that the rest has no gap if the process stops. Each page is one
- * synced batch. The drop marker is removed together with the stream head.
- */
-export async function dropStream(database: Database, stream: string): Promise<void> {
-  const range = streamRange(stream);
-  const key = dropKey(stream);
-  const marker: Operation = { type: 'put', key, value: wrapValue(key, new Uint8Array(0)) };
-  let deleted = 0;
-  // Each page begins at a key that is still there: from any other, `level` would step over all that were deleted so far. One iterator for all
-  // pages would hold a snapshot; the README says why that is avoided.
-  for (let lte: string | undefined = range.lt; lte !== undefined; ) {
-    const keys: string[] = await readKeys(database, {
-      gte: range.gte,
-      lte,
-      reverse: true,
-      limit: PAGE_KEYS + 1,
-    });
-    if (keys.length === 0) return;
-    [lte] = keys.splice(PAGE_KEYS);
-    await writeBatch(database, [marker, ...keys.map((chunk) => ({ type: 'del', key: chunk }) as const)]);
-    deleted += keys.length;
-  }
-  if (deleted >= COMPACTION_MIN_KEYS) await database.compactRange?.(range.gte, range.lt);
 }

@@ -3,19 +3,21 @@ import { CodedError } from '../base/errors.ts';
 import { StateDamage } from './damage.ts';
 import type { Database } from './database.ts';
 import { decodeDigest, decodeLink, type Head, type Link, noRows, readHead } from './head.ts';
-import { HEAD_KEY, LINK_RANGE, STREAM_HEAD_RANGE, STREAMS_KEY, withoutPrefix } from './keys.ts';
+import { DROP_RANGE, HEAD_KEY, LINK_RANGE, STREAM_HEAD_RANGE, STREAMS_KEY, withoutPrefix } from './keys.ts';
 import { RowIndex, sameDigest } from './row-index.ts';
 import { readRowPages } from './row-pages.ts';
 import type { AppliedMark } from './state-store.ts';
 import { decodeStreamHead, StreamIndex } from './stream-index.ts';
 import { unwrapValue } from './value.ts';
-import { type Cursor, inLargePages, onlyKey, type View, withView } from './view.ts';
+import { type Cursor, inLargePages, onlyKey, readKeys, type View, withView } from './view.ts';
 
 export interface VerifiedState {
   /** Null if the database is empty. */
   readonly head: Head | null;
   readonly rows: RowIndex;
   readonly streams: StreamIndex;
+  /** Dropped streams that may still have chunks. */
+  readonly dropped: readonly string[];
 }
 
 /** Must read all rows, or reject. A rejection that is not a `CodedError` is reported as damage of the state. */
@@ -45,7 +47,8 @@ export async function verifyState(
   await readRows(readRowPages(database, rows), head?.mark ?? null);
   if (!sameDigest(rows.digest, head?.rows ?? noRows))
     throw new CodedError('INTERNAL', 'Not all rows were read.');
-  return { head, rows, streams };
+  const marked = (await readKeys(database, DROP_RANGE)).map(withoutPrefix);
+  return { head, rows, streams, dropped: marked.filter((stream) => !streams.has(stream)) };
 }
 
 async function passRows(rows: StoredRows): Promise<void> {
