@@ -9,7 +9,7 @@ import type { StateStore } from '../../src/store/state-store.ts';
 import { Sweeper } from '../../src/store/sweeper.ts';
 import { wrapValue } from '../../src/store/value.ts';
 import { settle } from '../harness/virtual-clock.ts';
-import { changes, mark, memoryLevel, rowsOf, streamOf, until } from './support/backends.ts';
+import { changes, copyOf, mark, memoryLevel, rowsOf, streamOf, until } from './support/backends.ts';
 
 /** Three pages of a sweep. */
 const CHUNKS = 2_500;
@@ -64,14 +64,6 @@ async function contentOf(store: StateStore) {
   return { rows: await rowsOf(store), records: (await streamOf(store, 'g')).length };
 }
 
-async function copiedContent(t: Test, store: StateStore) {
-  const copy = await memoryLevel.make(t).open();
-  const install = await copy.beginInstall();
-  for await (const frame of (await store.exportSnapshot()).chunks) await install.write(frame);
-  await install.commit();
-  return await contentOf(copy);
-}
-
 for (const written of [0, 1, 2, 3]) {
   t.test(
     `drop: after ${written} writes and a failure, the stream is whole or gone, like its row`,
@@ -90,7 +82,7 @@ for (const written of [0, 1, 2, 3]) {
       const expected =
         reopened.syncedIndex === 1 ? { rows: ['group=1'], records: CHUNKS } : { rows: [], records: 0 };
       t.strictSame(await contentOf(reopened), expected);
-      t.strictSame(await copiedContent(t, reopened), expected, 'also in a copy');
+      t.strictSame(await contentOf(await copyOf(t, reopened)), expected, 'also in a copy');
       reopened.stage(mark(3), reopened.syncedIndex === 1 ? drop : changes({}));
       await reopened.flush();
       t.strictSame(await chunksAfterSweep(database), []);
@@ -133,10 +125,10 @@ t.test(
     await store.close();
     const reopened = await backend.open();
     reopened.stage(mark(2), changes({}));
-    await t.rejects(copiedContent(t, reopened), { code: 'UNAVAILABLE' });
+    await t.rejects(copyOf(t, reopened), { code: 'UNAVAILABLE' });
     t.strictSame(await streamOf(reopened, 'g', { limit: 1 }), ['1:old'], 'a stream with a head is not swept');
     reopened.stage(mark(3), drop);
-    t.strictSame(await copiedContent(t, reopened), { rows: [], records: 0 });
+    t.strictSame(await contentOf(await copyOf(t, reopened)), { rows: [], records: 0 });
     t.strictSame(await chunksAfterSweep(database), []);
     await reopened.close();
   },

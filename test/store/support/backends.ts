@@ -154,6 +154,15 @@ export async function streamOf(
   return records.map(({ sequence, record }) => `${sequence}:${new TextDecoder().decode(record)}`);
 }
 
+/** A new store in memory with a copy of the state. */
+export async function copyOf(t: Test, store: StateStore): Promise<StateStore> {
+  const copy = await memoryLevel.make(t).open();
+  const install = await copy.beginInstall();
+  for await (const frame of (await store.exportSnapshot()).chunks) await install.write(frame);
+  await install.commit();
+  return copy;
+}
+
 export async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await settle();
 }
