@@ -3,6 +3,8 @@ export interface Changes {
   /** Row key → new value. A key is in `puts` or in `deletes`, never in both. */
   readonly puts: ReadonlyMap<string, Uint8Array>;
   readonly deletes: ReadonlySet<string>;
+  /** Deletes the rows whose keys have one of these prefixes, before `puts`. Each ends with `/`. */
+  readonly dropRows: readonly string[];
   /** In order of application. The sequences of a stream have no gaps. */
   readonly appends: readonly StreamAppend[];
   /** Streams to delete. */
@@ -29,6 +31,7 @@ export interface StreamTrim {
 export const noChanges: Changes = {
   puts: new Map(),
   deletes: new Set(),
+  dropRows: [],
   appends: [],
   dropStreams: [],
   trims: [],

@@ -80,6 +80,17 @@ export class PackedMap {
     return true;
   }
 
+  /** Deletes the entries whose keys begin with the prefix. Reads only the first and the last of their pages. */
+  deleteAll(prefix: string): void {
+    this.#find(binaryOf(prefix));
+    const second = this.#page + 1;
+    // UTF-8 does not use this byte.
+    this.#find(`${binaryOf(prefix)}\xff`);
+    for (const { count } of this.#pages.splice(second, Math.max(0, this.#page - second))) this.#size -= count;
+    this.#sought = null;
+    for (const [key] of [...this.entries(prefix)]) this.delete(key);
+  }
+
   /** The entries whose keys begin with the prefix, in order. `from`: the lowest key, which must begin with it too. */
   *entries(prefix = '', from = prefix): Generator<readonly [key: string, value: Uint8Array]> {
     const binary = binaryOf(prefix);

@@ -314,7 +314,7 @@ export class ChatMachine implements ChatView {
     this.#tables.amendments.drop(conversation);
     this.#tables.retention.delete(conversation);
     this.#tables.details.delete(conversation);
-    this.#tables.threads.dropBelow(conversation, Number.POSITIVE_INFINITY);
+    this.#tables.threads.drop(conversation);
   }
 
   #clear(): void {

@@ -1,14 +1,24 @@
 import { assert } from '../base/assert.ts';
 import { crc32c } from '../base/crc.ts';
-import type { Operation } from './database.ts';
+import type { Database, OpenBatch, Operation } from './database.ts';
 import { encodeDigest, encodeHead, encodeLink, encodeMark, type Head } from './head.ts';
-import { dropKey, HEAD_KEY, linkKey, rowKey, STREAMS_KEY, streamHeadKey } from './keys.ts';
+import {
+  dropKey,
+  HEAD_KEY,
+  linkKey,
+  rowKey,
+  rowRange,
+  STREAMS_KEY,
+  streamHeadKey,
+  withoutPrefix,
+} from './keys.ts';
 import type { PendingBatch } from './pending.ts';
 import { RecordList } from './record-list.ts';
 import type { RowIndex } from './row-index.ts';
 import type { StreamIndex } from './stream-index.ts';
 import type { Trim } from './stream-trim.ts';
 import { keyChecksum, valueChecksum, wrapValue } from './value.ts';
+import { scan } from './view.ts';
 
 /** Number of links kept: far more than the batches that `level` could lose. */
 const LINKS_KEPT = 1_024;
@@ -29,6 +39,22 @@ export interface Indexes {
 /** Digest for comparing nodes: count and checksums of all rows and of all stream heads, which cover every record. */
 export function digestText({ rows, streams }: Indexes): string {
   return Buffer.concat([encodeDigest(rows.digest), encodeDigest(streams.digest)]).toString('hex');
+}
+
+/** Begins a batch with the deletions of the dropped rows, and updates the index. They may be many, so it takes a turn for each page. */
+export async function beginBatch(
+  database: Database,
+  rows: RowIndex,
+  pending: PendingBatch,
+): Promise<OpenBatch> {
+  const batch = database.batch();
+  for (const prefix of pending.rowDrops) {
+    for await (const [key] of scan(database, rowRange(prefix))) {
+      batch.del(key);
+      rows.delete(withoutPrefix(key));
+    }
+  }
+  return batch;
 }
 
 /**

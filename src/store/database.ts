@@ -1,4 +1,4 @@
-import type { AbstractLevel } from 'abstract-level';
+import type { AbstractChainedBatch, AbstractLevel } from 'abstract-level';
 import { Level } from 'level';
 import { CodedError } from '../base/errors.ts';
 import { MIB } from '../base/limits.ts';
@@ -13,6 +13,8 @@ export type Database = AbstractLevel<string | Buffer | Uint8Array, string, Buffe
   /** `memory-level` does not have it. */
   compactRange?(start: string, end: string): Promise<void>;
 };
+
+export type OpenBatch = AbstractChainedBatch<Database, string, Buffer>;
 
 /** Creates a database without opening it. */
 export type OpenLevel = (path: string) => Database;
@@ -83,9 +85,12 @@ function codeOf(error: unknown): string | null {
 /** The README explains why every batch is synced. `memory-level` ignores this option. */
 const syncOptions = { sync: true };
 
-/** Writes atomically and durably. A chained batch takes a third of the time of an array of operations. */
-export async function writeBatch(database: Database, operations: readonly Operation[]): Promise<void> {
-  const batch = database.batch();
+/** Writes atomically and durably, after what `batch` has already. A chained batch takes a third of the time of an array of operations. */
+export async function writeBatch(
+  database: Database,
+  operations: readonly Operation[],
+  batch: OpenBatch = database.batch(),
+): Promise<void> {
   for (const operation of operations) {
     if (operation.type === 'put') batch.put(operation.key, operation.value);
     else batch.del(operation.key);

@@ -16,6 +16,11 @@ export function rowKey(key: string): string {
   return `r!${key}`;
 }
 
+/** The rows whose keys have the prefix, which ends with '/'. '0' follows it in key order. */
+export function rowRange(prefix: string): { readonly gte: string; readonly lt: string } {
+  return { gte: rowKey(prefix), lt: rowKey(`${prefix.slice(0, -1)}0`) };
+}
+
 export function linkKey(number: number): string {
   return `l!${digits(number)}`;
 }

@@ -17,8 +17,8 @@ export interface FlushWaiter {
 /** Estimated cost of a database value and of a record in a chunk, as bytes written. */
 const PER_VALUE_BYTES = 512;
 const PER_RECORD_BYTES = 16;
-/** Estimated cost of a trim, which reads the removed records. */
-const TRIM_BYTES = 256 * PER_VALUE_BYTES;
+/** Estimated cost of a trim or a drop of rows, which reads what it removes. */
+const RANGE_BYTES = 256 * PER_VALUE_BYTES;
 
 /**
  * Staged changes that will be written as one batch: the newest value of each row, and all new records of each stream.
@@ -26,6 +26,8 @@ const TRIM_BYTES = 256 * PER_VALUE_BYTES;
 export class PendingBatch {
   readonly puts = new Map<string, Uint8Array>();
   readonly deletes = new Set<string>();
+  /** Prefixes of the rows to delete before `puts`. */
+  readonly rowDrops = new Set<string>();
   readonly streams = new Map<string, PendingStream>();
   /** Streams to drop before `streams` are appended. */
   readonly drops = new Set<string>();
@@ -52,6 +54,7 @@ export class PendingBatch {
     for (const stream of changes.dropStreams) this.#drop(stream);
     for (const append of changes.appends) this.#append(append);
     for (const trim of changes.trims) this.#trim(trim);
+    for (const prefix of changes.dropRows) this.#dropRows(prefix);
     for (const [key, value] of changes.puts) {
       this.bytes += value.length - (this.puts.get(key)?.length ?? -key.length - PER_VALUE_BYTES);
       this.deletes.delete(key);
@@ -82,7 +85,13 @@ export class PendingBatch {
 
   #trim({ stream, below }: StreamTrim): void {
     this.trims.set(stream, Math.max(below, this.trims.get(stream) ?? 0));
-    this.bytes += TRIM_BYTES;
+    this.bytes += RANGE_BYTES;
+  }
+
+  #dropRows(prefix: string): void {
+    for (const key of this.puts.keys()) if (key.startsWith(prefix)) this.puts.delete(key);
+    this.rowDrops.add(prefix);
+    this.bytes += RANGE_BYTES;
   }
 
   #drop(stream: string): void {

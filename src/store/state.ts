@@ -4,7 +4,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 import type { Disk } from '../base/disk.ts';
 import { CodedError } from '../base/errors.ts';
 import { MIB } from '../base/limits.ts';
-import { digestText, makeBatch } from './batch.ts';
+import { beginBatch, digestText, makeBatch } from './batch.ts';
 import { StateDamage } from './damage.ts';
 import {
   type Database,
@@ -303,10 +303,11 @@ class LevelState implements StateStore {
   async #writePending(generation: Generation, pending: PendingBatch): Promise<void> {
     const obsolete = await generation.sweeper.handOver(pending);
     const trims = await prepareTrims(generation.database, generation.streams, pending);
+    const batch = await beginBatch(generation.database, generation.rows, pending);
     const { operations, head, dropped } = makeBatch(pending, generation.head, generation, trims, obsolete);
     const digest = digestText(generation);
     const startMs = this.#clock.monotonicMs();
-    await writeBatch(generation.database, operations);
+    await writeBatch(generation.database, operations, batch);
     // A failed write of the sweeper may have torn the journal before this batch.
     if (this.#failure !== null) throw this.#failure;
     const durationMs = this.#clock.monotonicMs() - startMs;

@@ -31,7 +31,11 @@ t.test('packed map: behaves as a sorted Map, with keys and values of all sizes',
     for (let step = 0; step < 4_000; step++) {
       const key = seed % 4 === 0 && step < 1_000 ? String(1_000 + step) : prefix() + random.below(30 * seed);
       const isShrinking = step % 2_000 >= 1_300;
-      if (random.below(10) < (isShrinking ? 9 : 2)) {
+      if (step % 650 === 600) {
+        const start = prefix();
+        map.deleteAll(start);
+        for (const one of model.keys()) if (one.startsWith(start)) model.delete(one);
+      } else if (random.below(10) < (isShrinking ? 9 : 2)) {
         if (map.delete(key) !== model.delete(key)) wrong.push(`delete ${step}`);
       } else {
         const value = new Uint8Array(sizes[random.below(seed % 2 === 0 ? 6 : sizes.length)] ?? 0).fill(step);

@@ -11,6 +11,7 @@ const noChanges = {
   puts: new Map<string, Uint8Array>(),
   deletes: new Set<string>(),
   appends: [],
+  dropRows: [],
   dropStreams: [],
   trims: [],
 };

@@ -5,6 +5,7 @@ import type { Violation } from './history.ts';
 export interface EntryChanges {
   readonly puts: ReadonlyMap<string, Uint8Array>;
   readonly deletes: ReadonlySet<string>;
+  readonly dropRows: readonly string[];
   readonly appends: readonly {
     readonly stream: string;
     readonly sequence: number;
@@ -45,6 +46,9 @@ export class ReferenceState {
   record(index: number, answer: number, changes: EntryChanges): void {
     this.#index = index;
     this.#answers.set(index, answer);
+    for (const prefix of changes.dropRows)
+      for (const key of this.#rows.keys())
+        if (key.startsWith(prefix)) this.#change(key, { index, checksum: null });
     for (const [key, value] of changes.puts) this.#change(key, { index, checksum: crc32c(value) });
     for (const key of changes.deletes) this.#change(key, { index, checksum: null });
     for (const stream of changes.dropStreams) this.#streams.delete(stream);

@@ -7,32 +7,36 @@ import { type Operation, writeBatch } from '../../src/store/database.ts';
 import type { StateStore } from '../../src/store/state-store.ts';
 import { changes, copyOf, mark, memoryLevel, rowsOf, streamOf } from './support/backends.ts';
 
-const STREAMS = ['a', 'a~', 'b'];
+const STREAMS = ['a', 'a0', 'a~'];
 const ENTRIES = 30;
 
-/** Appends to, trims and drops streams. `states[i]` is the expected content after `i` entries. */
+/** Appends to, trims and drops streams, each with rows of its own. `states[i]` is the expected content after `i` entries. */
 function randomLog(random: Random) {
   const streams = STREAMS.map((name) => ({ name, next: 1, records: [] as string[] }));
+  let rows: string[] = [];
   const entries: Changes[] = [];
-  const states = [{ rows: [] as string[], streams: streams.map(({ records }) => [...records]) }];
+  const states = [{ rows, streams: streams.map(({ records }) => [...records]) }];
   for (let index = 1; index <= ENTRIES; index++) {
     const stream = streams[random.below(streams.length)] as (typeof streams)[number];
-    const row = { index: String(index) };
+    const prefix = `${stream.name}/`;
+    const row = { [prefix + (100 + index)]: '' };
     const kind = random.below(4);
     if (kind === 0) {
       Object.assign(stream, { next: 1, records: [] });
-      entries.push(changes(row, [], [stream.name]));
+      rows = rows.filter((key) => !key.startsWith(prefix));
+      entries.push({ ...changes(row, [], [stream.name]), dropRows: [prefix] });
     } else if (kind === 1) {
       stream.records.splice(0, random.below(4));
       entries.push(
         changes(row, [], [], [{ stream: stream.name, below: stream.next - stream.records.length }]),
       );
     } else {
-      const added = [1, 2].map(() => [stream.name, stream.next++, row.index] as const);
+      const added = [1, 2].map(() => [stream.name, stream.next++, String(index)] as const);
       stream.records.push(...added.map(([, sequence, text]) => `${sequence}:${text}`));
       entries.push(changes(row, added));
     }
-    states.push({ rows: [`index=${index}`], streams: streams.map(({ records }) => [...records]) });
+    rows = [...rows, `${Object.keys(row)}=`].sort();
+    states.push({ rows, streams: streams.map(({ records }) => [...records]) });
   }
   return { entries, states };
 }

@@ -117,7 +117,7 @@ export class Amendments {
   drop(conversation: ConversationId): void {
     const head = this.headOf(conversation);
     if (head === undefined) return;
-    for (const id of this.#messages.ids(`${conversation}/`)) this.#messages.delete(id);
+    this.#messages.deleteAll(`${conversation}/`);
     this.#heads.delete(conversation);
     if (head.lastRevision > 0) this.#changes.dropStream(amendmentStream(conversation));
   }

@@ -74,6 +74,10 @@ export class ThreadReplies {
     }
   }
 
+  drop(conversation: ConversationId): void {
+    this.#blocks.deleteAll(`${conversation}/`);
+  }
+
   #blockOf(conversation: ConversationId, sequence: number): Uint8Array {
     return this.#blocks.isEmpty ? noReplies : (this.#blocks.get(keyOf(conversation, sequence)) ?? noReplies);
   }

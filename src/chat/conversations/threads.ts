@@ -56,7 +56,7 @@ export class ThreadKeys {
 export class Threads implements ThreadsView {
   readonly #threads: PackedTable<Thread>;
   #replies = new ThreadReplies();
-  /** Keys: `<account>/<id of the row>`. */
+  /** Keys: `<account>/<id of the row>`. Those of a deleted conversation stay until `followedBy` meets them. */
   #followed = new PackedMap();
 
   constructor(changes: ChangeSet) {
@@ -83,9 +83,13 @@ export class Threads implements ThreadsView {
 
   followedBy(account: AccountId): readonly Thread[] {
     const prefix = `${account}/`;
-    return [...this.#followed.entries(prefix)].flatMap(
-      ([key]) => this.#threads.get(key.slice(prefix.length)) ?? [],
-    );
+    const threads: Thread[] = [];
+    for (const key of Array.from(this.#followed.entries(prefix), ([key]) => key)) {
+      const thread = this.#threads.get(key.slice(prefix.length));
+      if (thread === undefined) this.#followed.delete(key);
+      else threads.push(thread);
+    }
+    return threads;
   }
 
   /** Adds the conversation's newest message to the thread of `root`, which is not itself a reply in a thread. */
@@ -124,16 +128,20 @@ export class Threads implements ThreadsView {
       this.follow(conversation, root, account, null);
   }
 
-  /** Deletes the threads whose root is below the sequence. */
-  dropBelow(conversation: ConversationId, first: number): void {
-    const prefix = `${conversation}/`;
-    for (const id of this.#threads.ids(prefix)) {
-      const thread = Number(id.slice(prefix.length)) < first ? this.#threads.get(id) : undefined;
-      if (thread === undefined) continue;
-      for (const { account } of thread.followers) this.#followed.delete(followedKey(account, id));
-      this.#replies.remove(conversation, thread.replies);
-      this.#threads.delete(id);
-    }
+  /** Deletes the thread of a message that no longer exists, if it has one. */
+  forget(conversation: ConversationId, root: number): void {
+    const thread = this.of(conversation, root);
+    if (thread === undefined) return;
+    const id = threadId(thread);
+    for (const { account } of thread.followers) this.#followed.delete(followedKey(account, id));
+    this.#replies.remove(conversation, thread.replies);
+    this.#threads.delete(id);
+  }
+
+  /** Deletes all threads of a conversation that no longer exists, without reading them. */
+  drop(conversation: ConversationId): void {
+    this.#threads.deleteAll(`${conversation}/`);
+    this.#replies.drop(conversation);
   }
 
   restore(rows: PackedMap, keys: ThreadKeys): void {

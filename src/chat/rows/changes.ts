@@ -14,6 +14,7 @@ export interface Row {
 export class ChangeSet {
   /** Key → the row to write, or null to delete it. */
   #rows = new Map<string, Row | null>();
+  #droppedRows: string[] = [];
   #appends: StreamAppend[] = [];
   #dropped: string[] = [];
   #trims: StreamTrim[] = [];
@@ -34,6 +35,12 @@ export class ChangeSet {
     // Stays set: a later change of the deleted object must not bring its row back.
     row.noted = true;
     this.#rows.set(row.key, null);
+  }
+
+  /** Deletes all rows whose keys begin with the prefix. */
+  dropRows(prefix: string): void {
+    for (const key of this.#rows.keys()) if (key.startsWith(prefix)) this.#rows.delete(key);
+    this.#droppedRows.push(prefix);
   }
 
   append(stream: string, sequence: number, record: Uint8Array): void {
@@ -62,13 +69,21 @@ export class ChangeSet {
       }
     }
     const appends = this.#kept(this.#appends);
-    const changes = { puts, deletes, appends, dropStreams: this.#dropped, trims: this.#kept(this.#trims) };
+    const changes = {
+      puts,
+      deletes,
+      dropRows: this.#droppedRows,
+      appends,
+      dropStreams: this.#dropped,
+      trims: this.#kept(this.#trims),
+    };
     this.clear();
     return changes;
   }
 
   clear(): void {
     this.#rows = new Map();
+    this.#droppedRows = [];
     this.#appends = [];
     this.#dropped = [];
     this.#trims = [];

@@ -3,6 +3,9 @@ import { PackedMap } from '../../base/packed-map.ts';
 import type { ChangeSet, Row } from './changes.ts';
 import type { RowType } from './table.ts';
 
+/** Up to this many rows are deleted by key, since the store needs a read for each prefix. */
+const mostSingleDeletions = 64;
+
 /** Rows that are kept encoded, by id, and decoded when they are read. */
 export class PackedRows<Data> {
   protected readonly type: RowType<string, Data>;
@@ -33,10 +36,6 @@ export class PackedRows<Data> {
     if (value === undefined) return undefined;
     this.last = { id, data: this.#decode(id, value) };
     return this.last.data;
-  }
-
-  ids(prefix: string): readonly string[] {
-    return Array.from(this.packed.entries(prefix), ([id]) => id);
   }
 
   /** The rows whose ids begin with the prefix. They must not change meanwhile. */
@@ -73,6 +72,19 @@ export class PackedTable<Data> extends PackedRows<Data> {
   delete(id: string): void {
     this.last = null;
     if (this.packed.delete(id)) this.#changes.delete(this.#rowOf(id, new Uint8Array(0)));
+  }
+
+  /** Deletes the rows whose ids begin with the prefix, without visiting them all. */
+  deleteAll(prefix: string): void {
+    const ids: string[] = [];
+    for (const [id] of this.packed.entries(prefix)) if (ids.push(id) > mostSingleDeletions) break;
+    if (ids.length <= mostSingleDeletions) {
+      for (const id of ids) this.delete(id);
+      return;
+    }
+    this.last = null;
+    this.packed.deleteAll(prefix);
+    this.#changes.dropRows(this.type.prefix + prefix);
   }
 
   /** A copy that later changes do not affect. */

@@ -29,41 +29,46 @@ function restored(threads: Threads): Threads {
   return copy;
 }
 
-t.test('threads: replies and followers are found, also after retention and a restart', async (t) => {
-  const random = seededRandom(1);
-  const threads = new Threads(new ChangeSet());
-  let replies: Reply[] = [];
-  for (let sequence = 31; sequence <= 1_100; sequence++) {
-    for (const conversation of conversations.filter(() => random.below(2) === 0)) {
-      const [root, from] = [1 + random.below(30), accounts[random.below(2)] ?? 0];
-      threads.reply(root, { conversation, sequence, from, sentMs: sequence });
-      threads.follow(conversation, root, from, sequence);
-      replies.push({ conversation, sequence, root, from });
+t.test(
+  'threads: replies and followers are found, also after retention, a deletion and a restart',
+  async (t) => {
+    const random = seededRandom(1);
+    const threads = new Threads(new ChangeSet());
+    let replies: Reply[] = [];
+    for (let sequence = 31; sequence <= 1_100; sequence++) {
+      for (const conversation of conversations.filter(() => random.below(2) === 0)) {
+        const [root, from] = [1 + random.below(30), accounts[random.below(2)] ?? 0];
+        threads.reply(root, { conversation, sequence, from, sentMs: sequence });
+        threads.follow(conversation, root, from, sequence);
+        replies.push({ conversation, sequence, root, from });
+      }
     }
-  }
-  threads.dropBelow('g:1', 12);
-  replies = replies.filter(({ conversation, root }) => conversation !== 'g:1' || root >= 12);
-  for (const each of [threads, restored(threads)]) {
-    for (const id of conversations) {
-      const own = replies.filter(({ conversation }) => conversation === id);
-      const sequences = Array.from({ length: 1_102 }, (_, sequence) => sequence);
-      t.equal(
-        sequences.map((at) => `${each.rootOf(id, at)} ${each.repliesAfter(id, at)}`).join(),
-        sequences
-          .map(
-            (at) =>
-              `${own.find((one) => one.sequence === at)?.root} ${own.filter((one) => one.sequence > at).length}`,
-          )
-          .join(),
-      );
+    for (let root = 1; root < 12; root++) threads.forget('g:1', root);
+    threads.drop('g:12');
+    replies = replies.filter(({ conversation }) => conversation !== 'g:12');
+    replies = replies.filter(({ conversation, root }) => conversation !== 'g:1' || root >= 12);
+    for (const each of [threads, restored(threads)]) {
+      for (const id of conversations) {
+        const own = replies.filter(({ conversation }) => conversation === id);
+        const sequences = Array.from({ length: 1_102 }, (_, sequence) => sequence);
+        t.equal(
+          sequences.map((at) => `${each.rootOf(id, at)} ${each.repliesAfter(id, at)}`).join(),
+          sequences
+            .map(
+              (at) =>
+                `${own.find((one) => one.sequence === at)?.root} ${own.filter((one) => one.sequence > at).length}`,
+            )
+            .join(),
+        );
+      }
+      const names = (all: readonly Pick<Reply, 'conversation' | 'root'>[]) =>
+        [...new Set(all.map(({ conversation, root }) => `${conversation} ${root}`))].sort();
+      each.removeFollower(1);
+      t.strictSame(each.followedBy(1), []);
+      t.strictSame(names(each.followedBy(12)), names(replies.filter(({ from }) => from === 12)));
     }
-    const names = (all: readonly Pick<Reply, 'conversation' | 'root'>[]) =>
-      [...new Set(all.map(({ conversation, root }) => `${conversation} ${root}`))].sort();
-    each.removeFollower(1);
-    t.strictSame(each.followedBy(1), []);
-    t.strictSame(names(each.followedBy(12)), names(replies.filter(({ from }) => from === 12)));
-  }
-});
+  },
+);
 
 t.test('threads: thousands in one conversation, with large sequences, survive a restart', async (t) => {
   const [conversation, count, first] = ['g:1', 3_000, 2 ** 53 - 7_000];
@@ -73,7 +78,7 @@ t.test('threads: thousands in one conversation, with large sequences, survive a 
   for (const each of [threads, restored(threads)]) {
     t.equal(roots.map((root) => each.rootOf(conversation, root + count)).join(), roots.join());
     t.equal(each.repliesAfter(conversation, 0), count);
-    each.dropBelow(conversation, first + count - 1);
+    for (const root of roots.slice(0, -1)) each.forget(conversation, root);
     t.equal(each.repliesAfter(conversation, 0), 1);
   }
 });

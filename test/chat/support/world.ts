@@ -68,6 +68,8 @@ export class World {
   /** Writes the pending changes to `rows` and `streams`, like a store. */
   store(): void {
     const changes = this.machine.takeChanges();
+    for (const prefix of changes.dropRows)
+      for (const key of this.rows.keys()) if (key.startsWith(prefix)) this.rows.delete(key);
     for (const [key, value] of changes.puts) this.rows.set(key, value.slice());
     for (const key of changes.deletes) this.rows.delete(key);
     // The first record of a new stream may have a sequence above 1.

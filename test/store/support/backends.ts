@@ -134,7 +134,7 @@ export function changes(
     sequence,
     record: text.encode(record),
   }));
-  return { puts, deletes, appends, dropStreams, trims };
+  return { puts, deletes, dropRows: [], appends, dropStreams, trims };
 }
 
 export async function rowsOf(store: StateStore): Promise<readonly string[]> {

@@ -48,13 +48,13 @@ function cut(context: Context, conversation: Conversation, first: number, firstR
   const { id, firstSequence } = conversation;
   for (let sequence = firstSequence; sequence < first; sequence++) {
     tables.amendments.forget(id, sequence);
+    tables.threads.forget(id, sequence);
     tables.senders.forgetMessage(id, sequence);
   }
   tables.files.releaseBelow(id, first);
   if (first > firstSequence) {
     conversation.cutFront(first);
     tables.details.unpin(id, 1, first - 1);
-    tables.threads.dropBelow(id, first);
     tables.conversations.trim(id, first);
     context.emit({ kind: 'trimmed', conversation: id, below: first });
   }
