@@ -51,6 +51,7 @@ export class Indexer {
   readonly #behind = new Backlog();
   /** Conversations that somebody searches. */
   readonly #urgent = new Set<ConversationId>();
+  /** Conversations to remove from the index. One that exists is indexed anew afterwards. */
   readonly #gone = new Set<ConversationId>();
   readonly #waiters = new Set<Waiter>();
   /** Arrived since the last transaction began. */
@@ -135,7 +136,10 @@ export class Indexer {
 
   #has(wanted: ReadonlyMap<ConversationId, IndexProgress>): boolean {
     const progressById = this.#progressById;
-    return progressById !== null && [...wanted].every(([id, last]) => !isBehind(progressById.get(id), last));
+    return (
+      progressById !== null &&
+      [...wanted].every(([id, last]) => !this.#gone.has(id) && !isBehind(progressById.get(id), last))
+    );
   }
 
   /** The current end of a conversation; undefined if it does not exist. */
@@ -187,7 +191,7 @@ export class Indexer {
         for (const id of batch.gone) progressById.delete(id);
         for (const [id, progress] of batch.progressById) {
           progressById.set(id, progress);
-          this.#behind.set(id, missingOf(progress, this.#lastOf(id)));
+          if (!this.#gone.has(id)) this.#behind.set(id, missingOf(progress, this.#lastOf(id)));
         }
         hasWritten = true;
       }
@@ -209,13 +213,13 @@ export class Indexer {
     const { view, index, clock } = this.#options;
     const progressById = await index.readProgress();
     this.#behind.clear();
+    this.#gone.clear();
     this.#isLooking = true;
     for await (const slice of inSlices(progressById, clock)) {
       for (const [id, progress] of slice) {
         const last = this.#lastOf(id);
-        // The index has more than the state, so it belongs to another history.
-        if (last === undefined || progress.sequence > last.sequence || progress.revision > last.revision)
-          this.#gone.add(id);
+        // An index that is ahead of the state belongs to another history, or its removal has begun.
+        if (last === undefined || isBehind(last, progress)) this.#gone.add(id);
       }
     }
     for await (const slice of inSlices(view.conversationIds(), clock)) {
@@ -234,20 +238,15 @@ export class Indexer {
 
   /** Null if there is nothing to write. */
   async #gather(progressById: ProgressById): Promise<IndexBatch | null> {
-    // If more are gone than fit, the batch takes no messages: they could be indexed from a progress that is no longer valid.
-    const gone: ConversationId[] = [];
-    for (const id of this.#gone) {
-      this.#gone.delete(id);
-      if (gone.push(id) === batchMessages) break;
-    }
-    const batch = new Batch(gone, this.#recent);
+    const batch = new Batch(this.#recent);
     this.#recent = new RecentMessages(batchMessages);
+    this.#removeGone(batch, progressById);
     for (const from of [this.#urgent, this.#behind]) {
       for (const id of from) {
         if (batch.remaining === 0) break;
-        const progress = gone.includes(id)
-          ? notIndexed
-          : (batch.progressById.get(id) ?? progressById.get(id) ?? notIndexed);
+        if (this.#gone.has(id)) continue;
+        const stored = batch.gone.has(id) ? undefined : progressById.get(id);
+        const progress = batch.progressById.get(id) ?? stored ?? notIndexed;
         const last = this.#lastOf(id);
         const reached = last === undefined ? progress : await this.#advance(batch, id, progress, last);
         if (reached !== progress) batch.progressById.set(id, reached);
@@ -255,8 +254,23 @@ export class Indexer {
         else if (last === undefined || !isBehind(progress, last)) from.delete(id);
       }
     }
-    this.#wasFull = batch.remaining === 0;
+    this.#wasFull = batch.isFull;
     return batch.isEmpty ? null : batch.take();
+  }
+
+  /** A long conversation takes several transactions. */
+  #removeGone(batch: Batch, progressById: ProgressById): void {
+    for (const id of this.#gone) {
+      if (batch.isFull) return;
+      const progress = progressById.get(id) ?? notIndexed;
+      const first = batch.trim(progress, progress.sequence + 1);
+      if (first > progress.sequence) {
+        batch.gone.add(id);
+        this.#gone.delete(id);
+      } else {
+        batch.progressById.set(id, { ...progress, first });
+      }
+    }
   }
 
   /** Adds the next messages, or once all are indexed, the next amendments. Returns the new progress. */
@@ -266,7 +280,7 @@ export class Indexer {
     from: IndexProgress,
     last: IndexProgress,
   ): Promise<IndexProgress> {
-    const progress = this.#skipDeleted(id, from, last);
+    const progress = this.#skipDeleted(batch, id, from, last);
     const { first, sequence, revision } = progress;
     if (sequence < last.sequence) {
       const to = Math.min(last.sequence, sequence + batch.remaining);
@@ -295,14 +309,14 @@ export class Indexer {
   }
 
   /** Skips messages and amendments that were deleted because of their age. */
-  #skipDeleted(id: ConversationId, progress: IndexProgress, { first }: IndexProgress): IndexProgress {
+  #skipDeleted(batch: Batch, id: ConversationId, from: IndexProgress, last: IndexProgress): IndexProgress {
     const { firstRevision = 1 } = this.#options.view.retentionOf(id) ?? {};
-    if (progress.first >= first && progress.revision >= firstRevision - 1) return progress;
-    return {
-      first: Math.max(progress.first, first),
-      sequence: Math.max(progress.sequence, first - 1),
-      revision: Math.max(progress.revision, firstRevision - 1),
+    const progress = {
+      first: batch.trim(from, last.first),
+      sequence: Math.max(from.sequence, last.first - 1),
+      revision: Math.max(from.revision, firstRevision - 1),
     };
+    return isBehind(from, progress) ? progress : from;
   }
 
   async #messages(id: ConversationId, from: number, to: number): Promise<readonly Message[]> {

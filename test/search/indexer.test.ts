@@ -285,7 +285,7 @@ t.test(
     await index.write({
       documents: [],
       progressById: [
-        [direct.id, { first: 1, sequence: 1_000_000, revision: 0 }],
+        [direct.id, { first: 1, sequence: 10_000, revision: 0 }],
         ['g:999', { first: 1, sequence: 3, revision: 0 }],
       ],
       gone: [],
@@ -315,7 +315,7 @@ t.test(
 t.test('indexer: removes many conversations in transactions of limited size', async (t) => {
   const index = new LocalIndex(temporaryPath(t));
   const clock = new VirtualClock();
-  const foreign = { first: 1, sequence: 1_000_000, revision: 0 };
+  const foreign = { first: 1_000_000, sequence: 1_000_000, revision: 0 };
   const ids = [...Array.from({ length: 599 }, (_, at) => `d:0:${at}`), direct.id];
   await index.write({ documents: [], progressById: ids.map((id) => [id, foreign]), gone: [], removed: [] });
   const indexer = makeIndexer(index, clock);
