@@ -2,6 +2,7 @@
 import { codedDisk } from '../base/coded-disk.ts';
 import type { Disk } from '../base/disk.ts';
 import { CodedError } from '../base/errors.ts';
+import { PackedMap } from '../base/packed-map.ts';
 import { type ChunkAddress, isAddress, manifestBytes } from '../protocol/manifest.ts';
 import { addressOf } from './digest.ts';
 import { Semaphore } from './semaphore.ts';
@@ -10,6 +11,8 @@ const root = 'files';
 /** Each write syncs the disk, which delays the log. Concurrent writes would not be faster. */
 const maxWrites = 1;
 const maxWaitingWrites = 256;
+const pageAddresses = 256;
+const noValue = new Uint8Array(0);
 
 export interface ChunkStoreOptions {
   readonly disk: Disk;
@@ -32,13 +35,13 @@ async function listed(disk: Disk, directory: string): Promise<readonly string[] 
 
 export class ChunkStore {
   readonly #options: ChunkStoreOptions;
-  readonly #held: Set<ChunkAddress>;
+  readonly #held: PackedMap;
   readonly #directories: Set<string>;
   readonly #writes = new Semaphore(maxWrites, maxWaitingWrites);
   /** The latest pending change of each address. */
   readonly #changing = new Map<ChunkAddress, Promise<void>>();
 
-  private constructor(options: ChunkStoreOptions, held: Set<ChunkAddress>, directories: Set<string>) {
+  private constructor(options: ChunkStoreOptions, held: PackedMap, directories: Set<string>) {
     this.#options = options;
     this.#held = held;
     this.#directories = directories;
@@ -47,14 +50,14 @@ export class ChunkStore {
   /** Lists the stored chunks, and removes files of interrupted writes. Does not verify contents. */
   static async open(options: ChunkStoreOptions): Promise<ChunkStore> {
     const { disk } = options;
-    const held = new Set<ChunkAddress>();
+    const held = new PackedMap();
     const directories = new Set<string>();
     for (const directory of (await listed(disk, root)) ?? []) {
       const names = await listed(disk, `${root}/${directory}`);
       if (names === null) continue;
       directories.add(directory);
       for (const name of names) {
-        if (isAddress(name) && name.startsWith(directory)) held.add(name);
+        if (isAddress(name) && name.startsWith(directory)) held.set(name, noValue);
         else await disk.remove(`${root}/${directory}/${name}`);
       }
     }
@@ -66,11 +69,18 @@ export class ChunkStore {
   }
 
   has(address: ChunkAddress): boolean {
-    return this.#held.has(address);
+    return this.#held.get(address) !== undefined;
   }
 
-  addresses(): readonly ChunkAddress[] {
-    return [...this.#held];
+  /** In order, from the first one above `after`. The store may change meanwhile. */
+  *addresses(after = ''): Generator<ChunkAddress, void, undefined> {
+    for (let last: string | undefined = after; last !== undefined; ) {
+      const page: ChunkAddress[] = [];
+      for (const [address] of this.#held.entries('', `${last} `))
+        if (page.push(address) === pageAddresses) break;
+      yield* page;
+      last = page[pageAddresses - 1];
+    }
   }
 
   /** Durable once resolved. Rejects with BAD_REQUEST if the content has another address, or with LOW_SPACE. */
@@ -79,7 +89,7 @@ export class ChunkStore {
       return Promise.reject(new CodedError('BAD_REQUEST', 'The content does not have this SHA-256.'));
     }
     return this.#change(address, async () => {
-      if (this.#held.has(address)) return;
+      if (this.has(address)) return;
       if (!(await this.#options.hasFreeSpace())) throw new CodedError('LOW_SPACE');
       const directory = directoryOf(address);
       if (!this.#directories.has(directory)) {
@@ -87,17 +97,17 @@ export class ChunkStore {
         this.#directories.add(directory);
       }
       await this.#writes.run(() => this.#options.disk.replace(pathOf(address), content).catch(throwLowSpace));
-      this.#held.add(address);
+      this.#held.set(address, noValue);
     });
   }
 
   /** Null if the chunk is missing. A damaged chunk is removed, so that it is fetched again. */
   async read(address: ChunkAddress): Promise<Uint8Array | null> {
-    if (!this.#held.has(address)) return null;
+    if (!this.has(address)) return null;
     const content = await this.#options.disk.read(pathOf(address)).catch(nullIfUnreadable);
     if (content !== null && addressOf(content) === address) return content;
     // The chunk was removed while it was read.
-    if (!this.#held.has(address)) return null;
+    if (!this.has(address)) return null;
     await this.remove(address);
     this.#options.onLost(address);
     return null;
@@ -143,6 +153,6 @@ function directoryOf(address: ChunkAddress): string {
   return address.slice(0, 2);
 }
 
-function pathOf(address: ChunkAddress): string {
+export function pathOf(address: ChunkAddress): string {
   return `${root}/${directoryOf(address)}/${address}`;
 }

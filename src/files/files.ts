@@ -3,11 +3,13 @@ import { defaultSettings } from '../base/config.ts';
 import type { Disk } from '../base/disk.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/prng.ts';
+import type { ChunkAddress } from '../protocol/manifest.ts';
 import { type Completeness, decodeCompleteness } from './chunk-requests.ts';
 import { ChunkStore } from './chunk-store.ts';
 import { Collector, collectEveryMs } from './collector.ts';
 import { DiskReserve } from './disk-reserve.ts';
 import { ClusterHoldings } from './holdings.ts';
+import { Inventory } from './inventory.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { PeriodicTask } from './periodic-task.ts';
 import type { FilePeers, FileRoots } from './ports.ts';
@@ -51,7 +53,7 @@ export async function openFiles(options: FilesOptions): Promise<Files> {
   const { disk, clock, reserveBytes = defaultSettings.files.reserveBytes } = options;
   const reserve = new DiskReserve(disk, clock, reserveBytes);
   const hasFreeSpace = (): Promise<boolean> => reserve.hasFreeSpace();
-  const store = await ChunkStore.open({ disk, hasFreeSpace, onLost: () => files?.lost() });
+  const store = await ChunkStore.open({ disk, hasFreeSpace, onLost: (address) => files?.lost(address) });
   files = new Files(options, store);
   return files;
 }
@@ -69,6 +71,7 @@ export class Files {
   readonly #scrubber: Scrubber;
   readonly #readiness: Readiness;
   readonly #rounds: {
+    readonly inventory: PeriodicTask;
     readonly sync: PeriodicTask;
     readonly collect: PeriodicTask;
     readonly scrub: PeriodicTask;
@@ -87,13 +90,14 @@ export class Files {
       this.#fetched += count;
     };
     this.reader = new ChunkReader({ store, peers, requests, onFetched });
-    this.#sync = new Sync({ store, roots, peers, reader: this.reader, logger });
+    const inventory = new Inventory({ store, roots, clock, onBacklog: () => this.#rounds.inventory.wake() });
+    this.#sync = new Sync({ inventory, peers, reader: this.reader, clock, logger });
     this.#handler = new RequestHandler({
       store,
       holdings: this.holdings,
       completeness: () => this.#sync.completeness(),
     });
-    this.#collector = new Collector({ store, roots, peers, logger });
+    this.#collector = new Collector({ store, roots, inventory, peers, clock, logger });
     const bytesPerSecond = options.scrubBytesPerSecond ?? defaultSettings.files.scrubBytesPerSecond;
     this.#scrubber = new Scrubber({ store, random, bytesPerSecond });
     this.#readiness = new Readiness(clock, (node) => this.missingAt(node));
@@ -103,6 +107,7 @@ export class Files {
         run: () => part.round().catch((error: unknown) => logFailure(logger, error)),
       });
     this.#rounds = {
+      inventory: rounds(inventory),
       sync: rounds(this.#sync),
       collect: rounds(this.#collector),
       scrub: rounds(this.#scrubber),
@@ -111,6 +116,7 @@ export class Files {
 
   /** Starts the background work. */
   start(): void {
+    this.#rounds.inventory.start(syncPauses.settleMs);
     this.#rounds.sync.start(syncPauses.settleMs);
     this.#rounds.collect.start(collectEveryMs);
     this.#rounds.scrub.start(scrubDelayMs);
@@ -164,9 +170,9 @@ export class Files {
   }
 
   /** The store removed a damaged chunk. */
-  lost(): void {
+  lost(address: ChunkAddress): void {
     this.#damaged += 1;
-    this.#sync.lost();
+    this.#sync.lost(address);
     this.#rounds.sync.wake();
   }
 }

@@ -2,8 +2,9 @@ import type { ChunkAddress } from '../protocol/manifest.ts';
 
 /** Port: the manifests that the applied state refers to. Valid until the next entry is applied. */
 export interface FileRoots {
-  /** By messages: every node stores all their chunks. */
+  /** By messages: every node stores all their chunks. Oldest first. */
   referenced(): Iterable<ChunkAddress>;
+  isReferenced(manifest: ChunkAddress): boolean;
   /** By current uploads: their chunks must not be removed. */
   leased(): Iterable<ChunkAddress>;
   /** False while the state is being replaced, and references may be missing. */
@@ -12,6 +13,8 @@ export interface FileRoots {
   has(manifest: ChunkAddress): boolean;
   /** Increases with each added manifest, and when the state is replaced. */
   readonly additions: number;
+  /** The manifests added since `additions` had that value; null if they are too many, or the state was replaced. */
+  addedSince(additions: number): readonly ChunkAddress[] | null;
 }
 
 /** Port: the other nodes. */

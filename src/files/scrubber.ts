@@ -1,5 +1,6 @@
+import { KIB } from '../base/limits.ts';
 import type { Random } from '../base/prng.ts';
-import { type ChunkAddress, chunkBytes } from '../protocol/manifest.ts';
+import type { ChunkAddress } from '../protocol/manifest.ts';
 import type { ChunkStore } from './chunk-store.ts';
 
 export interface ScrubberOptions {
@@ -10,14 +11,15 @@ export interface ScrubberOptions {
 
 /** Pause between two passes, and while there are no chunks. */
 const restMs = 60_000;
+/** Opening a chunk takes about as much CPU time as verifying this many bytes. */
+const leastChargedBytes = 256 * KIB;
 
 /** Reads all chunks continuously at a limited rate, to find damage while other nodes still have intact copies. */
 export class Scrubber {
   readonly #options: ScrubberOptions;
   /** Chunks that the current pass has not read yet. */
-  #left: ChunkAddress[] = [];
+  #left: Iterator<ChunkAddress> | null = null;
   #checked = 0;
-  #passes = 0;
 
   constructor(options: ScrubberOptions) {
     this.#options = options;
@@ -27,32 +29,29 @@ export class Scrubber {
     return this.#checked;
   }
 
-  /** Number of completed passes. */
-  get passes(): number {
-    return this.#passes;
-  }
-
   async round(): Promise<number> {
-    const { store } = this.#options;
-    if (this.#left.length === 0) this.#left = this.#shuffled(store.addresses());
-    const address = this.#left.pop();
-    if (address === undefined) return restMs;
+    const { store, bytesPerSecond } = this.#options;
+    if (store.count === 0) return restMs;
+    this.#left ??= this.#pass();
+    const next = this.#left.next();
+    if (next.done === true) {
+      this.#left = null;
+      return restMs;
+    }
     // The store verifies what it reads, and reports damage.
-    const content = await store.read(address);
+    const content = await store.read(next.value);
     this.#checked += 1;
-    if (this.#left.length === 0) this.#passes += 1;
-    const pauseMs = ((content?.length ?? chunkBytes) / this.#options.bytesPerSecond) * 1_000;
-    return this.#left.length === 0 ? Math.max(pauseMs, restMs) : pauseMs;
+    return (1_000 * Math.max(content?.length ?? 0, leastChargedBytes)) / bytesPerSecond;
   }
 
-  /** In random order, so that a node that restarts often still reaches all chunks. */
-  #shuffled(addresses: readonly ChunkAddress[]): ChunkAddress[] {
-    const shuffled = [...addresses];
-    for (let at = shuffled.length - 1; at > 0; at--) {
-      const other = this.#options.random.below(at + 1);
-      const [a, b] = [shuffled[at], shuffled[other]];
-      if (a !== undefined && b !== undefined) [shuffled[at], shuffled[other]] = [b, a];
+  /** Begins at a random address, so that a node that restarts often still reaches all chunks. */
+  *#pass(): Generator<ChunkAddress> {
+    const { store, random } = this.#options;
+    const start = random.below(0x1_0000).toString(16).padStart(4, '0');
+    yield* store.addresses(start);
+    for (const address of store.addresses()) {
+      if (address > start) return;
+      yield address;
     }
-    return shuffled;
   }
 }

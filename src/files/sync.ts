@@ -1,9 +1,11 @@
+import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { type ChunkAddress, decodeManifest } from '../protocol/manifest.ts';
+import { inSlices } from '../base/slices.ts';
+import type { ChunkAddress } from '../protocol/manifest.ts';
 import type { Completeness } from './chunk-requests.ts';
-import type { ChunkStore } from './chunk-store.ts';
-import type { FilePeers, FileRoots } from './ports.ts';
-import type { ChunkReader, Fetched } from './reader.ts';
+import type { Inventory } from './inventory.ts';
+import type { FilePeers } from './ports.ts';
+import type { ChunkReader } from './reader.ts';
 
 export const syncPauses = {
   /** While all chunks are here. */
@@ -17,35 +19,32 @@ export const syncPauses = {
 } as const;
 
 export interface SyncOptions {
-  readonly store: ChunkStore;
-  readonly roots: FileRoots;
+  readonly inventory: Inventory;
   readonly peers: FilePeers;
   readonly reader: ChunkReader;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
+/** What a round could not fetch. */
 interface Round {
-  readonly complete: Set<ChunkAddress>;
-  readonly missing: number;
-  readonly gone: ReadonlySet<ChunkAddress>;
+  readonly missing: Set<ChunkAddress>;
+  readonly gone: Set<ChunkAddress>;
 }
 
-const nothingMissing: Fetched = { missing: [], askedAll: false };
+/** A node that has more manifests to fetch or read does not count what it lacks. */
+const mostUncounted = 1_000;
 
 /** Fetches all chunks that messages refer to and that this node lacks, after downtime, on a new disk, or after damage. */
 export class Sync {
   readonly #options: SyncOptions;
-  /** Manifests whose chunks are all stored here. */
-  #complete = new Set<ChunkAddress>();
   /** Number of chunks and manifests that the last round could not fetch. */
   #missing = 0;
   /** Missing chunks that no voter has. */
   #gone: ReadonlySet<ChunkAddress> = new Set();
-  #seenAdditions = -1;
   /** The settling time of new chunks is over. */
   #due = true;
   #warned = false;
-  #losses = 0;
 
   constructor(options: SyncOptions) {
     this.#options = options;
@@ -60,79 +59,62 @@ export class Sync {
     return this.#gone.size;
   }
 
-  /** A chunk was lost. Its manifest is unknown, so all are checked again. */
-  lost(): void {
-    this.#losses += 1;
-    this.#complete = new Set();
-    this.#seenAdditions = -1;
+  /** The next round fetches a chunk that was lost. */
+  lost(address: ChunkAddress): void {
+    this.#options.inventory.lost(address);
     this.#due = true;
   }
 
   async round(): Promise<number> {
-    const { roots } = this.#options;
-    const { additions } = roots;
-    if (additions === this.#seenAdditions) return syncPauses.idleMs;
-    if (!this.#due) {
+    const { inventory } = this.#options;
+    inventory.follow();
+    if (!this.#due && inventory.uncounted.size > 0) {
       this.#due = true;
       return syncPauses.settleMs;
     }
-    const losses = this.#losses;
-    const { complete, missing, gone } = await this.#fetchMissing();
+    // The missing chunks may be those of a deleted file.
+    if (this.#gone.size > 0) await inventory.release();
+    const { missing, gone } = await this.#fetchMissing();
     this.#gone = gone;
-    this.#report(missing);
-    // A chunk that was lost in this round may belong to a manifest that was complete.
-    if (losses !== this.#losses) return 0;
-    this.#complete = complete;
-    if (missing > 0) return missing === gone.size ? syncPauses.goneMs : syncPauses.missingMs;
-    this.#seenAdditions = additions;
-    this.#due = false;
-    return syncPauses.idleMs;
+    this.#report(missing.size);
+    this.#due = missing.size > 0;
+    if (missing.size === 0) return syncPauses.idleMs;
+    return missing.size === gone.size ? syncPauses.goneMs : syncPauses.missingMs;
   }
 
-  /** Number of referenced chunks that are missing here, except those that no voter has; null without a majority. */
+  /** Number of referenced chunks that are missing here, except those that no voter has; null without a majority, and far behind. */
   async completeness(): Promise<Completeness> {
-    const { roots, peers } = this.#options;
+    const { inventory, peers } = this.#options;
     try {
       await peers.barrier();
     } catch {
       return null;
     }
-    if (!roots.known) return null;
-    let missing = 0;
-    for (const manifest of [...roots.referenced()]) {
-      const wanted = await this.#missingOf(manifest);
-      missing += wanted.filter((address) => !this.#gone.has(address)).length;
-    }
-    return missing;
+    if (inventory.uncounted.size > mostUncounted + this.#gone.size || !(await inventory.catchUp()))
+      return null;
+    const missing = [...inventory.uncounted, ...(await inventory.lacking())];
+    return missing.filter((address) => !this.#gone.has(address)).length;
   }
 
   async #fetchMissing(): Promise<Round> {
-    const { roots, reader } = this.#options;
-    const complete = new Set<ChunkAddress>();
-    const gone = new Set<ChunkAddress>();
-    let missing = 0;
-    for (const manifest of [...roots.referenced()]) {
-      let wanted = await this.#missingOf(manifest);
-      // Fetch the manifest first: it lists the chunks.
-      if (wanted[0] === manifest) {
-        await reader.fetch([manifest]);
-        wanted = await this.#missingOf(manifest);
-      }
-      const left = wanted.length === 0 ? nothingMissing : await reader.fetch(wanted);
-      if (left.missing.length === 0) complete.add(manifest);
-      if (left.askedAll) for (const address of left.missing) gone.add(address);
-      missing += left.missing.length;
+    const { inventory, clock } = this.#options;
+    const round: Round = { missing: new Set(), gone: new Set() };
+    for await (const slice of inSlices(await inventory.lacking(), clock)) await this.#fetch(slice, round);
+    for await (const slice of inSlices([...inventory.uncounted], clock)) {
+      // A manifest comes first: it lists the chunks.
+      await this.#fetch(slice, round);
+      await this.#fetch(await inventory.examine(slice), round);
     }
-    return { complete, missing, gone };
+    return round;
   }
 
-  async #missingOf(address: ChunkAddress): Promise<readonly ChunkAddress[]> {
-    const { store } = this.#options;
-    if (this.#complete.has(address)) return [];
-    const content = await store.read(address);
-    if (content === null) return [address];
-    const manifest = decodeManifest(content);
-    return manifest === null ? [] : manifest.chunks.filter((chunk) => !store.has(chunk));
+  async #fetch(addresses: readonly ChunkAddress[], round: Round): Promise<void> {
+    if (addresses.length === 0) return;
+    const { missing, askedAll } = await this.#options.reader.fetch(addresses);
+    for (const address of missing) {
+      round.missing.add(address);
+      if (askedAll) round.gone.add(address);
+    }
   }
 
   #report(missing: number): void {

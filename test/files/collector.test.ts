@@ -1,7 +1,7 @@
 import t from 'tap';
 import { collectEveryMs } from '../../src/files/collector.ts';
 import { chunkBytes } from '../../src/protocol/manifest.ts';
-import { download, FileCluster, makeFile } from './support/file-cluster.ts';
+import { download, FileCluster, fileOf, makeFile } from './support/file-cluster.ts';
 
 const file = makeFile(2 * chunkBytes + 1_000);
 const same = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
@@ -62,7 +62,7 @@ t.test('files: a chunk shared by two files is kept until both are deleted', asyn
   cluster.stopAll();
 });
 
-t.test('files: a lease during a collection stops the collection', async (t) => {
+t.test('files: a lease during a collection protects the chunks that are left', async (t) => {
   const cluster = await FileCluster.of(1);
   const { files, roots, disk } = cluster.node(1);
   roots.lease(file.address);
@@ -73,10 +73,34 @@ t.test('files: a lease during a collection stops the collection', async (t) => {
     if (kind === 'remove' && ++removals === 1) roots.lease(file.address);
   };
   await files.collect();
-  t.equal(files.status().collected, 1, 'only the manifest, whose removal began before the lease');
-  t.equal(await files.holdings.holdings(file.address), null, 'the removed manifest is not reported as held');
+  t.equal(files.status().collected, 1, 'only the one whose removal began before the lease');
+  const holdings = await files.holdings.holdings(file.address);
+  t.strictSame(holdings?.held, [true, true, false], 'it is not reported as held');
   await files.collect();
   t.equal(files.status().chunks, 3);
+  cluster.stopAll();
+});
+
+t.test('files: a file is kept if an older one has its manifest as content', async (t) => {
+  const cluster = await FileCluster.of(1);
+  const { files, roots } = cluster.node(1);
+  for (const each of [fileOf(file.encoded), file]) {
+    roots.refer(each.address);
+    await cluster.upload(1, each);
+  }
+  await files.collect();
+  t.ok(same(await download(cluster.node(1), file.address), file.content));
+  cluster.stopAll();
+});
+
+t.test('files: the chunks of a sent file are kept while its manifest is missing', async (t) => {
+  const cluster = await FileCluster.of(1);
+  const { files, roots } = cluster.node(1);
+  const small = makeFile(10);
+  roots.refer(small.address);
+  await files.holdings.put(small.address, small.manifest.chunks[0] ?? '', small.content);
+  await files.collect();
+  t.equal(files.status().chunks, 1);
   cluster.stopAll();
 });
 

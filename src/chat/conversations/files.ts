@@ -11,6 +11,8 @@ import type { FilesView } from '../vocabulary/view.ts';
 
 /** Even an empty file takes two small files on disk. */
 const minChargedBytes = 8_192;
+/** At least this many of the newest additions are remembered. */
+const keptAdditions = 4_096;
 
 export interface FileBounds {
   readonly leaseMs: number;
@@ -45,6 +47,8 @@ export class Files implements FilesView {
   readonly #bytesOf = new Map<AccountId, number>();
   #clusterBytes = 0;
   #additions = 0;
+  /** The manifests of the newest additions. */
+  #added: ManifestAddress[] = [];
   #known = true;
 
   constructor(changes: ChangeSet, bounds: FileBounds) {
@@ -57,6 +61,11 @@ export class Files implements FilesView {
     return this.#additions;
   }
 
+  addedSince(additions: number): readonly ManifestAddress[] | null {
+    const first = this.#added.length - (this.#additions - additions);
+    return first < 0 ? null : this.#added.slice(first);
+  }
+
   get known(): boolean {
     return this.#known;
   }
@@ -65,8 +74,12 @@ export class Files implements FilesView {
     for (const [manifest, { references }] of this.#manifests) if (references > 0) yield manifest;
   }
 
-  *leased(): Iterable<ManifestAddress> {
-    for (const [manifest, { leases }] of this.#manifests) if (leases > 0) yield manifest;
+  isReferenced(manifest: ManifestAddress): boolean {
+    return (this.#manifests.get(manifest)?.references ?? 0) > 0;
+  }
+
+  leased(): Iterable<ManifestAddress> {
+    return new Set(Array.from(this.#leases.values(), ({ manifest }) => manifest));
   }
 
   has(manifest: ManifestAddress): boolean {
@@ -173,6 +186,7 @@ export class Files implements FilesView {
   clear(): void {
     this.#known = false;
     this.#additions += 1;
+    this.#added = [];
     this.#references.clear();
     this.#leases.clear();
     for (const index of [this.#byConversation, this.#leaseCounts, this.#manifests, this.#bytesOf])
@@ -185,6 +199,11 @@ export class Files implements FilesView {
     const siblings = this.#byConversation.get(conversation) ?? new Set();
     this.#byConversation.set(conversation, siblings.add(id));
     this.#count(owner, reference, 'references', 1);
+  }
+
+  #noteAddition(manifest: ManifestAddress): void {
+    this.#additions += 1;
+    if (this.#added.push(manifest) === 2 * keptAdditions) this.#added.splice(0, keptAdditions);
   }
 
   #countLease(lease: UploadLease, by: 1 | -1): void {
@@ -208,7 +227,7 @@ export class Files implements FilesView {
     }
     use[kind] += by;
     // The first reference counts too: from then on every node must have the file.
-    if (by > 0 && use[kind] === 1) this.#additions += 1;
+    if (by > 0 && use[kind] === 1) this.#noteAddition(manifest);
     if (use.references + use.leases > 0) return;
     this.#manifests.delete(manifest);
     this.#clusterBytes -= use.bytes;

@@ -112,8 +112,9 @@ export interface LastLogin {
 }
 
 export interface FilesView {
-  /** Manifests of messages, each once. */
+  /** Manifests of messages, each once, oldest first. */
   referenced(): Iterable<ManifestAddress>;
+  isReferenced(manifest: ManifestAddress): boolean;
   /** Manifests of unfinished uploads, each once. */
   leased(): Iterable<ManifestAddress>;
   /** False while the state is being replaced: do not delete files then. */
@@ -122,6 +123,8 @@ export interface FilesView {
   has(manifest: ManifestAddress): boolean;
   /** Increases when a manifest gets its first message or upload, and when the state is replaced. Not replicated. */
   readonly additions: number;
+  /** The manifests of later additions; null if they are too many, or the state was replaced. */
+  addedSince(additions: number): readonly ManifestAddress[] | null;
   file(id: FileId): FileReference | undefined;
   lease(account: AccountId, manifest: ManifestAddress): UploadLease | undefined;
   /** Bytes of the account's messages and uploads. */

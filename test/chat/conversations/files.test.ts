@@ -148,6 +148,10 @@ t.test(
     t.equal(files.additions, joined);
     world.raw(lease(1), ann);
     t.ok(files.additions > joined);
+    t.strictSame(files.addedSince(joined), [manifest(1)]);
+    for (let round = 0; round < 10_000; round++) for (const step of [lease, cancel]) world.raw(step(2), ann);
+    t.equal(files.addedSince(joined), null, 'too many');
+    t.equal(files.addedSince(files.additions - 4_000)?.length, 4_000);
   },
 );
 
@@ -169,6 +173,7 @@ t.test('upload lease: `known` is false while the state is loading', async (t) =>
   t.ok(files.known);
   t.ok(files.has(manifest(1)));
   t.ok(files.additions > before, 'replacing the state counts as an addition');
+  t.equal(files.addedSince(before), null);
 });
 
 const file = (digit: number, bytes = MIB, name = 'a.txt') =>

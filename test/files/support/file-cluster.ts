@@ -19,22 +19,34 @@ import { VirtualClock } from '../../harness/virtual-clock.ts';
 export class TestRoots implements FileRoots {
   readonly messages = new Set<ChunkAddress>();
   readonly leases = new Set<ChunkAddress>();
-  additions = 0;
+  readonly #added: ChunkAddress[] = [];
   known = true;
+
+  get additions(): number {
+    return this.#added.length;
+  }
+
+  addedSince(additions: number): readonly ChunkAddress[] | null {
+    return additions < 0 ? null : this.#added.slice(additions);
+  }
 
   lease(manifest: ChunkAddress): void {
     this.leases.add(manifest);
-    this.additions += 1;
+    this.#added.push(manifest);
   }
 
   refer(manifest: ChunkAddress): void {
     this.leases.delete(manifest);
     this.messages.add(manifest);
-    this.additions += 1;
+    this.#added.push(manifest);
   }
 
   referenced(): Iterable<ChunkAddress> {
     return this.messages;
+  }
+
+  isReferenced(manifest: ChunkAddress): boolean {
+    return this.messages.has(manifest);
   }
 
   leased(): Iterable<ChunkAddress> {
@@ -55,7 +67,11 @@ export interface TestFile {
 }
 
 export function makeFile(bytes: number, seed = 1): TestFile {
-  const content = new Uint8Array(createHash('shake128', { outputLength: bytes }).update(`${seed}`).digest());
+  return fileOf(new Uint8Array(createHash('shake128', { outputLength: bytes }).update(`${seed}`).digest()));
+}
+
+export function fileOf(content: Uint8Array): TestFile {
+  const bytes = content.length;
   const chunks: Uint8Array[] = [];
   for (let at = 0; at < bytes; at += chunkBytes) chunks.push(content.slice(at, at + chunkBytes));
   const manifest = { bytes, chunks: chunks.map(addressOf) };
