@@ -153,6 +153,8 @@ async function readDamagedState(run: FinishedRun): Promise<void> {
 
 async function checkStates(run: FinishedRun): Promise<readonly Violation[]> {
   await readDamagedState(run);
+  // The downloads may have added entries, and states are comparable only at the same index.
+  await run.settle(10_000);
   const violations: Violation[] = [];
   const digests = new Set<string>();
   let open = 0;

@@ -31,3 +31,11 @@ t.test('simulation: every profile injects its faults without a violation', async
     }
   }
 });
+
+t.test(
+  'simulation: an entry that is applied during the last downloads is no difference of states',
+  async (t) => {
+    const { findings } = await simulateSeed({ ...plain, seed: 17, seconds: 100, profile: 'files' });
+    t.same(findings, []);
+  },
+);
