@@ -93,7 +93,7 @@ export class ChunkStore {
       if (!(await this.#options.hasFreeSpace())) throw new CodedError('LOW_SPACE');
       const directory = directoryOf(address);
       if (!this.#directories.has(directory)) {
-        await this.#options.disk.makeDirectory(`${root}/${directory}`);
+        await this.#options.disk.makeDirectory(`${root}/${directory}`).catch(throwLowSpace);
         this.#directories.add(directory);
       }
       await this.#writes.run(() => this.#options.disk.replace(pathOf(address), content).catch(throwLowSpace));

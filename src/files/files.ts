@@ -85,7 +85,7 @@ export class Files {
     this.#self = peers.self;
     this.#store = store;
     this.#requests = requests;
-    this.holdings = new ClusterHoldings({ store, roots, peers, requests, clock });
+    this.holdings = new ClusterHoldings({ store, roots, peers, requests, clock, logger });
     const onFetched = (count: number): void => {
       this.#fetched += count;
     };

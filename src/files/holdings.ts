@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
+import type { Logger } from '../base/logger.ts';
 import { type ChunkAddress, decodeManifest, type Manifest } from '../protocol/manifest.ts';
 import { type ChunkRequest, decodeHoldings, decodeStored, type Holdings } from './chunk-requests.ts';
 import type { ChunkStore } from './chunk-store.ts';
@@ -12,6 +13,7 @@ export interface HoldingsOptions {
   readonly peers: FilePeers;
   readonly requests: PeerRequests;
   readonly clock: Clock;
+  readonly logger: Logger;
 }
 
 /** How long to wait for slower voters once a majority has answered. */
@@ -42,7 +44,7 @@ export class ClusterHoldings {
     await this.requireRoot(manifest);
     const request: ChunkRequest = { kind: 'put', manifest, address, content };
     // Store it here first, which also verifies the address.
-    await store.put(address, content);
+    await store.put(address, content).catch((error: unknown) => this.#refuse(error));
     let isLowOnSpace = false;
     const isHeld = await this.#succeedsOnMajority(async (node) => {
       const stored = decodeStored(await requests.askOne(node, request));
@@ -52,6 +54,13 @@ export class ClusterHoldings {
     if (isHeld) return;
     if (isLowOnSpace) throw new CodedError('LOW_SPACE');
     throw new CodedError('UNAVAILABLE', 'Too few nodes could keep the chunk, try again.');
+  }
+
+  /** After a failure of this disk, the client tries another node. */
+  #refuse(error: unknown): never {
+    if (error instanceof CodedError) throw error;
+    this.#options.logger.error({ cause: String(error) }, 'a chunk of a file could not be written');
+    throw new CodedError('UNAVAILABLE', 'This node could not keep the chunk, try another.', { cause: error });
   }
 
   /** Which chunks a majority of voters holds; null if no majority holds the manifest. */

@@ -136,6 +136,17 @@ t.test(
   },
 );
 
+t.test('files: a node whose disk fails sends the uploader to another one', async (t) => {
+  const cluster = await FileCluster.of(3);
+  cluster.roots.lease(file.address);
+  for (const [errno, code] of Object.entries({ EIO: 'UNAVAILABLE', ENOSPC: 'LOW_SPACE' })) {
+    cluster.node(1).disk.before = () => Promise.reject(Object.assign(new Error(errno), { code: errno }));
+    await t.rejects(cluster.upload(1, file), { code });
+  }
+  await t.resolves(cluster.upload(2, file));
+  cluster.stopAll();
+});
+
 t.test('files: chunks of an unknown upload are refused', async (t) => {
   const cluster = await FileCluster.of(3);
   await t.rejects(cluster.upload(1, file), { code: 'UNKNOWN_UPLOAD' });
