@@ -91,7 +91,7 @@ export class Files {
     };
     this.reader = new ChunkReader({ store, peers, requests, onFetched });
     const inventory = new Inventory({ store, roots, clock, onBacklog: () => this.#rounds.inventory.wake() });
-    this.#sync = new Sync({ inventory, peers, reader: this.reader, clock, logger });
+    this.#sync = new Sync({ store, inventory, peers, reader: this.reader, clock, logger });
     this.#handler = new RequestHandler({
       store,
       holdings: this.holdings,

@@ -3,6 +3,7 @@ import type { Logger } from '../base/logger.ts';
 import { inSlices } from '../base/slices.ts';
 import type { ChunkAddress } from '../protocol/manifest.ts';
 import type { Completeness } from './chunk-requests.ts';
+import type { ChunkStore } from './chunk-store.ts';
 import type { Inventory } from './inventory.ts';
 import type { FilePeers } from './ports.ts';
 import type { ChunkReader } from './reader.ts';
@@ -19,6 +20,7 @@ export const syncPauses = {
 } as const;
 
 export interface SyncOptions {
+  readonly store: Pick<ChunkStore, 'has'>;
   readonly inventory: Inventory;
   readonly peers: FilePeers;
   readonly reader: ChunkReader;
@@ -40,6 +42,8 @@ export class Sync {
   readonly #options: SyncOptions;
   /** Number of chunks and manifests that the last round could not fetch. */
   #missing = 0;
+  /** Number of chunks in the current fetch, and of manifests that wait for it. */
+  #outstanding = 0;
   /** Missing chunks that no voter has. */
   #gone: ReadonlySet<ChunkAddress> = new Set();
   /** The settling time of new chunks is over. */
@@ -50,8 +54,9 @@ export class Sync {
     this.#options = options;
   }
 
+  /** An estimate while chunks are being fetched. */
   get missing(): number {
-    return this.#missing;
+    return Math.max(this.#missing, this.#outstanding);
   }
 
   /** Number of missing chunks that no voter has. Only disks of former members may still have them. */
@@ -75,6 +80,7 @@ export class Sync {
     // The missing chunks may be those of a deleted file.
     if (this.#gone.size > 0) await inventory.release();
     const { missing, gone } = await this.#fetchMissing();
+    this.#outstanding = 0;
     this.#gone = gone;
     this.#report(missing.size);
     this.#due = missing.size > 0;
@@ -109,8 +115,12 @@ export class Sync {
   }
 
   async #fetch(addresses: readonly ChunkAddress[], round: Round): Promise<void> {
-    if (addresses.length === 0) return;
-    const { missing, askedAll } = await this.#options.reader.fetch(addresses);
+    const { store, inventory, reader } = this.#options;
+    const wanted = addresses.filter((address) => !store.has(address));
+    if (wanted.length === 0) return;
+    this.#outstanding =
+      inventory.uncounted.size + wanted.filter((each) => !inventory.uncounted.has(each)).length;
+    const { missing, askedAll } = await reader.fetch(wanted);
     for (const address of missing) {
       round.missing.add(address);
       if (askedAll) round.gone.add(address);

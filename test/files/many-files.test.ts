@@ -109,6 +109,15 @@ t.test('files: an empty node fetches several files with each request', async (t)
   t.ok(cluster.requests.length < COUNT / 3, `${cluster.requests.length} requests`);
 });
 
+t.test('files: a node reports missing chunks as long as it fetches them', async (t) => {
+  const { cluster, files, disk } = await started(t, []);
+  const reported: number[] = [];
+  disk.before = ({ kind }) => void (kind === 'replace' && reported.push(files.status().missing));
+  await cluster.clock.advance(5_000);
+  t.equal(reported.filter((missing) => missing > 0).length, 2 * COUNT);
+  t.equal(files.status().missing, 0);
+});
+
 t.test('files: the scrub reads each chunk once in a pass, and few small ones a second', async (t) => {
   const { cluster, files, reads } = await settled(t);
   await cluster.until('the scrub begins', () => reads.length > 0);
