@@ -52,6 +52,7 @@ const program: Program = {
     { name: 'browsers', help: 'with --people: the clients run the code of the chat page' },
     { name: 'stop', help: 'with --people: stop the node with SIGTERM instead of SIGKILL' },
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
+    { name: 'files', value: 'F', help: 'with --growth: it also holds F small files (default 0)' },
     { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
     { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
@@ -78,6 +79,7 @@ const { numbers, json, mode, picture, crowd } = readCommandLine(program, (args) 
     'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
     people: args.integer('people', 50, 10_000) ?? 0,
     growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
+    files: args.integer('files', 0, 1_000_000) ?? 0,
     groups: args.integer('groups', 1, 20) ?? 1,
     rounds: args.integer('rounds', 1, 99) ?? 3,
     seconds: args.integer('seconds', 1, 3_600) ?? 5,
@@ -111,6 +113,7 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (stray !== undefined) throw new CodedError('USAGE', `--${stray} needs --peers`);
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
+  if (isGiven('files') && !isGiven('growth')) throw new CodedError('USAGE', '--files needs --growth');
   const ofCrowd = isGiven('people') ? undefined : ['browsers', 'stop'].find(isGiven);
   if (ofCrowd !== undefined) throw new CodedError('USAGE', `--${ofCrowd} needs --people`);
   return first?.[1] ?? throughputOnly;
@@ -189,7 +192,7 @@ async function peopleOnly(): Promise<number> {
 }
 
 async function growthOnly(): Promise<number> {
-  const size = { messages: numbers.growth, groupsEach: numbers.groups };
+  const size = { messages: numbers.growth, files: numbers.files, groupsEach: numbers.groups };
   const figures = await onCluster((grown) =>
     onCluster((empty) => measureGrowth({ grown, empty }, size, load, planOf([256]))),
   );

@@ -25,13 +25,14 @@ t.test('bench: table and picture compare the median rounds', async (t) => {
   t.match(comparisonPicture(systems, 'a < b'), /a &lt; b.*width="100" .*width="400" /s);
 });
 
-t.test('bench: a populated cluster has its people and messages, and takes more', async (t) => {
+t.test('bench: a populated cluster has its people, messages and files, and takes more', async (t) => {
   const cluster = await RealCluster.start({ label: 'populated' });
   t.teardown(() => cluster.dispose());
   const people = await populate(cluster, {
     accounts: 50,
     sessions: 1,
-    messages: 5_000,
+    messages: 4_997,
+    files: 3,
     messageBytes: 20,
     groupsEach: 2,
   });
@@ -39,12 +40,22 @@ t.test('bench: a populated cluster has its people and messages, and takes more',
   for (const { session, group } of people) {
     const client = connect({ nodes: cluster.httpAddresses, session });
     t.match(await client.send(`#${group}`, 'one more'), { kind: 'receipt', value: { sequence: 5_001 } });
+    const history = await client.history(`#${group}`, { limit: 2 });
+    const file = history.kind === 'receipt' ? history.value.messages[0]?.file : undefined;
+    const pieces: Uint8Array[] = [];
+    if (file !== undefined) await client.fetchFile(file, async (piece) => void pieces.push(piece));
+    t.equal(Buffer.concat(pieces).toString(), 'file 2');
     await client.close();
   }
   const [headAndEnd, accounts, groups, members] = [2, 50, 2, 100];
   t.match(await measureExport(cluster, 1), { exportLines: headAndEnd + accounts + groups + members + 5_001 });
   for (const person of people)
-    t.match(await measurePauses(cluster, person), { pauseByListsMs: Number, pauseByExportStartMs: Number });
+    t.match(await measurePauses(cluster, person), {
+      pauseByListsMs: Number,
+      pauseByExportStartMs: Number,
+      pauseByUploadMs: Number,
+      pauseByBackupMs: Number,
+    });
 });
 
 t.test('bench: a page and a client of a crowd get each message of their group once', async (t) => {

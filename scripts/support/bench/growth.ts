@@ -27,7 +27,7 @@ const settledMs = 300;
 
 export async function measureGrowth(
   { grown, empty }: Readonly<Record<'grown' | 'empty', RealCluster>>,
-  { messages, groupsEach }: Readonly<Record<'messages' | 'groupsEach', number>>,
+  { messages, files, groupsEach }: Readonly<Record<'messages' | 'files' | 'groupsEach', number>>,
   load: LoadSettings,
   plan: BenchPlan,
 ) {
@@ -37,6 +37,7 @@ export async function measureGrowth(
     accounts,
     sessions,
     messages,
+    files,
     groupsEach,
     messageBytes: load.valueBytes,
   });
@@ -51,6 +52,7 @@ export async function measureGrowth(
   const [full, fresh] = systems.map(({ rows }) => rows[0]);
   return {
     messages,
+    files,
     accounts,
     groupsEach,
     sessions,

@@ -1,5 +1,7 @@
-/** How long requests about the whole team hold up the leader: the longest wait for a receipt of somebody who writes meanwhile. */
+/** How long requests about the whole team, and an upload, hold up the leader: the longest wait for a receipt of somebody who writes meanwhile. */
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, connect } from '../../../src/client/index.ts';
+import { syncPauses } from '../../../src/files/sync.ts';
 import { operatorOf } from '../../../test/harness/administrator.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import type { Person } from './population.ts';
@@ -26,6 +28,18 @@ export async function measurePauses(cluster: RealCluster, { session, group }: Pe
           for await (const _first of pieces) return;
         });
         if (failure !== null) throw new Error(`The export failed: ${failure.text}`);
+      }),
+      pauseByUploadMs: await pauseBy(async () => {
+        const file = { name: 'new', type: 'text/plain', bytes: 1, read: async () => Uint8Array.of(0) };
+        await succeed(reader.sendFile('reader', file));
+        // Until each node has checked that it has the file.
+        await delay(2 * syncPauses.idleMs + syncPauses.settleMs);
+      }),
+      pauseByBackupMs: await pauseBy(async () => {
+        const failure = await operator.read('/admin/backup', async (pieces) => {
+          for await (const _piece of pieces);
+        });
+        if (failure !== null) throw new Error(`The backup failed: ${failure.text}`);
       }),
       pauseElections: (await cluster.leader()).term - term,
     };

@@ -1,10 +1,12 @@
 /**
- * Fills a cluster with accounts, groups and messages while it is stopped: the commands go through the state machine and the store of one
+ * Fills a cluster with accounts, groups, messages and files while it is stopped: the commands go through the state machine and the store of one
  * node, whose state is then copied. Through the network, hashing the passwords alone would take an hour.
  */
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { assert } from '../../../src/base/assert.ts';
+import { defaultSettings } from '../../../src/base/config.ts';
 import { seededRandom } from '../../../src/base/prng.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { encodeProposal, type Proposal } from '../../../src/chat/commands/proposal-codec.ts';
@@ -13,7 +15,10 @@ import { readConfig } from '../../../src/cli/cluster/nodes.ts';
 import type { Session } from '../../../src/client/index.ts';
 import { newSession } from '../../../src/client/session.ts';
 import { systemSecrets } from '../../../src/client/ws-dialer.ts';
+import { pathOf } from '../../../src/files/chunk-store.ts';
+import { addressOf } from '../../../src/files/digest.ts';
 import { hashSecret } from '../../../src/gateway/secrets/identifiers.ts';
+import { encodeManifest } from '../../../src/protocol/manifest.ts';
 import { decodeDirectory } from '../../../src/replication/formats/members.ts';
 import { type DataDirectory, openDataDirectory } from '../../../src/replication/storage/data-directory.ts';
 import { stateDirectory } from '../../../src/store/pointer.ts';
@@ -37,6 +42,8 @@ export interface PopulationSize {
   readonly messageBytes: number;
   /** Groups of each account; default 1. Only its first has messages. */
   readonly groupsEach?: number;
+  /** Further messages, each with a different file of a few bytes; default 0. */
+  readonly files?: number;
   readonly hasDisplayNames?: boolean;
 }
 
@@ -62,6 +69,7 @@ export async function populate(cluster: RealCluster, size: PopulationSize): Prom
   const { index, term, engine } = await applyAll(machine, first.store, [
     accountProposals(machine, size, people),
     messageProposals(machine, size),
+    fileProposals(machine, size, cluster),
   ]);
   for (const { log, store } of [first, ...others]) {
     await log.restart({ index, term, data: engine }, false);
@@ -154,6 +162,34 @@ function* messageProposals(machine: ChatMachine, size: PopulationSize): Iterable
       command: { kind: 'send', to: `#${groupOf(author)}`, body, replyTo: null, wantsReceipt: false },
     };
   }
+}
+
+function* fileProposals(
+  machine: ChatMachine,
+  { files = 0, accounts }: PopulationSize,
+  cluster: RealCluster,
+): Iterable<Proposal> {
+  for (let at = 0; at < files; at++) {
+    const content = Buffer.from(`file ${at}`);
+    const bytes = content.length;
+    const manifest = writeChunk(cluster, encodeManifest({ bytes, chunks: [writeChunk(cluster, content)] }));
+    const by = { numbering: null, actor: { account: accountOf(machine, at % accounts).id, session: null } };
+    const file = { name: `${at}.txt`, type: 'text/plain', bytes, manifest };
+    const to = `#${groupOf(at % accounts)}`;
+    yield { ...by, command: { kind: 'lease-upload', manifest, bytes, quota: defaultSettings.files } };
+    yield { ...by, command: { kind: 'send-file', to, replyTo: null, complete: true, file } };
+  }
+}
+
+/** On all nodes, without a sync. Returns its address. */
+function writeChunk(cluster: RealCluster, content: Uint8Array): string {
+  const address = addressOf(content);
+  for (const { id } of cluster.nodes) {
+    const path = join(cluster.dataPath(id), pathOf(address));
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, content);
+  }
+  return address;
 }
 
 function accountOf(machine: ChatMachine, person: number) {
