@@ -88,7 +88,7 @@ export class Sync {
     return missing.size === gone.size ? syncPauses.goneMs : syncPauses.missingMs;
   }
 
-  /** Number of referenced chunks that are missing here, except those that no voter has; null without a majority, and far behind. */
+  /** Number of referenced chunks that are missing here, except those that no voter has; null without a majority, or while many manifests are unread. */
   async completeness(): Promise<Completeness> {
     const { inventory, peers } = this.#options;
     try {

@@ -281,7 +281,7 @@ class LevelState implements StateStore {
     }
   }
 
-  /** Discards a corrupt state, which would fail again at every start. The next start begins with an empty one. */
+  /** Also discards a corrupt state, which would fail again at every start. The next start begins with an empty one. */
   async #failWrite(error: unknown): Promise<void> {
     try {
       if (isCorruption(error) || error instanceof StateDamage) await discardState(this.#disk);
@@ -328,7 +328,7 @@ class LevelState implements StateStore {
   async #replace(next: Generation): Promise<void> {
     const mark = next.head?.mark ?? null;
     assert(mark !== null, 'an installed copy has a mark');
-    // Damage that it found later would discard the new state.
+    // Otherwise damage that the sweeper finds in the old state could discard the new one.
     await this.#generation.sweeper.stop();
     await this.flush();
     await this.#disk.syncDirectory('.');

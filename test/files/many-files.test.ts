@@ -39,7 +39,7 @@ async function settled(t: Test, own = stored) {
   return node;
 }
 
-t.test('files: a start reads the newest manifests first, in a fifth of the time', async (t) => {
+t.test('files: a start reads the newest manifests first, with pauses', async (t) => {
   const { cluster, files, disk, reads } = await started(t, stored.slice(0, -1));
   disk.before = ({ kind, path }) => {
     if (kind !== 'read') return undefined;
