@@ -21,7 +21,9 @@ const maxAccounts = 100_000;
 const accountsPerSession = 10;
 const rounds = 3;
 const lineFeed = 10;
-const maxSettleSeconds = 600;
+const maxCompactionSeconds = 600;
+/** For the timeout: the slowest expected check of files after a start. */
+const checkedFilesPerSecond = 100;
 /** CPU time of all nodes in a second. */
 const settledMs = 300;
 
@@ -42,7 +44,7 @@ export async function measureGrowth(
     messageBytes: load.valueBytes,
   });
   assert(person !== undefined, 'somebody is logged in');
-  const settleSeconds = await settle(grown);
+  const settleSeconds = await settle(grown, maxCompactionSeconds + Math.ceil(files / checkedFilesPerSecond));
   const id = 1;
   const readyAfterStopMs = await restartMs(grown, id, 'SIGTERM');
   const readyAfterKillMs = await restartMs(grown, id, 'SIGKILL');
@@ -94,16 +96,16 @@ export async function measureExport(cluster: RealCluster, id: number) {
 }
 
 /** Years of history were written in minutes, and the store is still compacting them. Returns the seconds until it is done. */
-async function settle(cluster: RealCluster): Promise<number> {
+async function settle(cluster: RealCluster, maxSeconds: number): Promise<number> {
   const pids = cluster.runningIds.map((id) => cluster.process(id).pid);
   let calmSeconds = 0;
-  for (let seconds = 1; seconds <= maxSettleSeconds; seconds++) {
+  for (let seconds = 1; seconds <= maxSeconds; seconds++) {
     const beforeMs = await cpuOf(pids);
     await delay(1_000);
     calmSeconds = (await cpuOf(pids)) - beforeMs < settledMs ? calmSeconds + 1 : 0;
     if (calmSeconds === 2) return seconds;
   }
-  throw new Error(`The nodes are still busy after ${maxSettleSeconds} s.`);
+  throw new Error(`The nodes are still busy after ${maxSeconds} s.`);
 }
 
 /** A compaction may remove files meanwhile. */
