@@ -76,6 +76,7 @@ export class ChunkStore {
   *addresses(after = ''): Generator<ChunkAddress, void, undefined> {
     for (let last: string | undefined = after; last !== undefined; ) {
       const page: ChunkAddress[] = [];
+      // With the space, the lower bound sorts directly after `last`.
       for (const [address] of this.#held.entries('', `${last} `))
         if (page.push(address) === pageAddresses) break;
       yield* page;

@@ -19,7 +19,10 @@ const pauseFactor = 4;
 const maxPauseMs = 1_000;
 const idleMs = 3_600_000;
 
-/** Knows which chunks the files of messages need, and which of them this node lacks. Reads a manifest when it is added and when it is removed. */
+/**
+ * Reference counts for the chunks of sent files, and the list of those that this node lacks. A manifest is "counted" once its chunks are
+ * included in the counts. It is read when it is added and when it is removed.
+ */
 export class Inventory {
   readonly #options: InventoryOptions;
   /** `FileRoots.additions` at the last `follow`. */
@@ -89,7 +92,7 @@ export class Inventory {
     return Math.min(maxPauseMs, pauseFactor * (clock.monotonicMs() - startMs));
   }
 
-  /** Counts all manifests that are referenced and stored now. False if that takes too long, or if the state is being replaced. */
+  /** Counts all manifests that are referenced and stored now. False if the backlog exceeds one step, or if the state is being replaced. */
   async catchUp(): Promise<boolean> {
     const { roots, clock } = this.#options;
     this.follow();

@@ -11,7 +11,7 @@ export interface ScrubberOptions {
 
 /** Pause between two passes, and while there are no chunks. */
 const restMs = 60_000;
-/** Opening a chunk takes about as much CPU time as verifying this many bytes. */
+/** A smaller chunk counts as this large, which limits the number of reads a second. */
 const leastChargedBytes = 256 * KIB;
 
 /** Reads all chunks continuously at a limited rate, to find damage while other nodes still have intact copies. */

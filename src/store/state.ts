@@ -301,7 +301,7 @@ class LevelState implements StateStore {
   }
 
   async #writePending(generation: Generation, pending: PendingBatch): Promise<void> {
-    const obsolete = await generation.sweeper.handOver(pending);
+    const obsolete = await generation.sweeper.cancelReused(pending);
     const trims = await prepareTrims(generation.database, generation.streams, pending);
     const batch = await beginBatch(generation.database, generation.rows, pending);
     const { operations, head, dropped } = makeBatch(pending, generation.head, generation, trims, obsolete);

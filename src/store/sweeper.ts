@@ -21,7 +21,7 @@ export class Sweeper {
     this.#streams = new Set(streams);
   }
 
-  /** Adds streams whose markers are durable, and continues with all. Stops after an error. */
+  /** Queues streams whose markers are durable, and starts on the queue. Stops after an error. */
   sweep(streams: readonly string[], onError: (error: unknown) => Promise<void>): void {
     for (const stream of streams) this.#streams.add(stream);
     if (this.#running !== null || this.#isStopped) return;
@@ -34,8 +34,8 @@ export class Sweeper {
     this.#running = { stream, ended: this.#sweepStream(stream).then(next, onError) };
   }
 
-  /** If the batch begins dropped streams again, gives up their sweeps. Returns their remaining keys, which the batch must delete. */
-  async handOver(pending: PendingBatch): Promise<readonly string[]> {
+  /** Cancels the sweeps of dropped streams whose names the batch uses again. Returns their remaining keys, which the batch must delete. */
+  async cancelReused(pending: PendingBatch): Promise<readonly string[]> {
     if (this.#streams.size === 0 && pending.drops.size === 0) return [];
     const keys: string[][] = [];
     for (const stream of new Set([...pending.streams.keys(), ...pending.trims.keys()])) {

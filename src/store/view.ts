@@ -67,8 +67,8 @@ export class Cursor {
   }
 }
 
-/** Without these methods, `abstract-level` refuses to use an iterator after its snapshot is closed. */
-const uncounted = { ref: () => undefined, unref: () => undefined };
+/** `abstract-level` calls `snapshot.ref()` before each read of an iterator, and the original throws once the snapshot is closed. */
+const noReferenceCounting = { ref: () => undefined, unref: () => undefined };
 
 /**
  * Closes its snapshot before it returns. An iterator of LevelDB needs one only while it is created: it copies the sequence number
@@ -78,7 +78,7 @@ export function openView<Name extends string>(
   database: Database,
   ranges: Readonly<Record<Name, Range>>,
 ): View<Name> {
-  const snapshot = Object.assign(database.snapshot(), uncounted);
+  const snapshot = Object.assign(database.snapshot(), noReferenceCounting);
   const cursors = Object.entries<Range>(ranges).map(
     ([name, range]) => [name, new Cursor(database.iterator<string, Buffer>({ ...range, snapshot }))] as const,
   );

@@ -9,6 +9,7 @@ import {
   type Backend,
   type BackendKind,
   changes,
+  copyOf,
   levelOnDisk,
   mark,
   memoryLevel,
@@ -42,14 +43,6 @@ async function digestOf(store: StateStore, index: number): Promise<string> {
   store.stage(mark(index), changes({}), true);
   await store.flush();
   return reported.join('; ');
-}
-
-async function copyOf(store: StateStore, kind: BackendKind, test: Parameters<BackendKind['make']>[0]) {
-  const target = await kind.make(test).open();
-  const install = await target.beginInstall();
-  for await (const frame of (await store.exportSnapshot()).chunks) await install.write(frame);
-  await install.commit();
-  return target;
 }
 
 async function chunksOf(raw: Database): Promise<string[]> {
@@ -104,7 +97,7 @@ function conformance(kind: BackendKind): void {
     t.strictSame(await streamOf(store, 'd1'), []);
     store = await reopened(backend, store);
     t.strictSame(await streamOf(store, 'd1'), []);
-    const copy = await copyOf(store, kind, t);
+    const copy = await copyOf(t, store, kind);
     for (const each of [store, copy]) {
       each.stage(mark(3), changes({}, records('d1', 6, 7)));
       t.strictSame(await streamOf(each, 'd1'), texts(6, 7));
@@ -131,7 +124,7 @@ function conformance(kind: BackendKind): void {
       store.stage(mark(3), trim(102));
       store = await reopened(backend, store);
       t.strictSame(await streamOf(store, 'd1', { from: 50 }), texts(102, 104));
-      const copy = await copyOf(store, kind, t);
+      const copy = await copyOf(t, store, kind);
       t.strictSame(await streamOf(copy, 'd1'), texts(102, 104));
       digests.push(await digestOf(store, 4), await digestOf(copy, 4));
       await store.close();
@@ -153,7 +146,7 @@ function conformance(kind: BackendKind): void {
       if (every === 7) await store.flush();
       store.stage(mark(52), trim(30));
       digests.push(await digestOf(store, 53));
-      const copy = await copyOf(store, kind, t);
+      const copy = await copyOf(t, store, kind);
       t.strictSame(await streamOf(copy, 'd1'), texts(30, 50));
       digests.push((await digestOf(copy, 54)).replace('54 ', '53 '));
       await store.close();

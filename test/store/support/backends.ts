@@ -154,9 +154,9 @@ export async function streamOf(
   return records.map(({ sequence, record }) => `${sequence}:${new TextDecoder().decode(record)}`);
 }
 
-/** A new store in memory with a copy of the state. */
-export async function copyOf(t: Test, store: StateStore): Promise<StateStore> {
-  const copy = await memoryLevel.make(t).open();
+/** A new store with a copy of the state. */
+export async function copyOf(t: Test, store: StateStore, kind = memoryLevel): Promise<StateStore> {
+  const copy = await kind.make(t).open();
   const install = await copy.beginInstall();
   for await (const frame of (await store.exportSnapshot()).chunks) await install.write(frame);
   await install.commit();
