@@ -18,6 +18,7 @@ import { measureFootprint } from './support/bench/footprint.ts';
 import { measureGrowth } from './support/bench/growth.ts';
 import { withLibrary } from './support/bench/peer-libraries.ts';
 import { findPeer, PeerClusters, peerSystems } from './support/bench/peer-targets.ts';
+import { measurePush } from './support/bench/push.ts';
 import { type BenchPlan, type BenchRow, runBench } from './support/bench/run.ts';
 import { measureScroll } from './support/bench/scroll.ts';
 import { measureSearch, type SearchRow } from './support/bench/search-load.ts';
@@ -54,6 +55,7 @@ const program: Program = {
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
     { name: 'files', value: 'F', help: 'with --growth: it also holds F small files (default 0)' },
     { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
+    { name: 'push', value: 'P', help: 'instead: Web Push to P people, also through kills of the leader' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
     { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
     { name: 'search', value: 'M', help: 'without a cluster: search among M messages' },
@@ -78,6 +80,7 @@ const { numbers, json, mode, picture, crowd } = readCommandLine(program, (args) 
     search: args.integer('search', 1_000, 10_000_000) ?? 0,
     'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
     people: args.integer('people', 50, 10_000) ?? 0,
+    push: args.integer('push', 50, 50_000) ?? 0,
     growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
     files: args.integer('files', 0, 1_000_000) ?? 0,
     groups: args.integer('groups', 1, 20) ?? 1,
@@ -102,6 +105,7 @@ function modeOf(args: Arguments): () => Promise<number> {
     peers: peersOnly,
     people: peopleOnly,
     growth: growthOnly,
+    push: pushOnly,
     idle: idleOnly,
     scroll: scrollOnly,
     search: searchOnly,
@@ -197,6 +201,10 @@ async function growthOnly(): Promise<number> {
     onCluster((empty) => measureGrowth({ grown, empty }, size, load, planOf([256]))),
   );
   return printFacts(figures);
+}
+
+async function pushOnly(): Promise<number> {
+  return printFacts(await onCluster((cluster) => measurePush(cluster, numbers.push), { tls: true }));
 }
 
 function printFacts(figures: object): number {

@@ -48,7 +48,13 @@ export async function measurePauses(cluster: RealCluster, { session, group }: Pe
   }
 }
 
-async function longestPauseMs(writer: Client, to: string, work: () => Promise<void>): Promise<number> {
+/** `restMs`: between a receipt and the next message. */
+export async function longestPauseMs(
+  writer: Client,
+  to: string,
+  work: () => Promise<unknown>,
+  restMs = 0,
+): Promise<number> {
   let isWorking = true;
   let longestMs = 0;
   const write = async (): Promise<void> => {
@@ -56,6 +62,7 @@ async function longestPauseMs(writer: Client, to: string, work: () => Promise<vo
       const sentMs = performance.now();
       await succeed(writer.send(to, 'meanwhile'));
       longestMs = Math.max(longestMs, performance.now() - sentMs);
+      if (restMs > 0) await delay(restMs);
     }
   };
   await Promise.all([
@@ -67,7 +74,7 @@ async function longestPauseMs(writer: Client, to: string, work: () => Promise<vo
   return Math.round(longestMs);
 }
 
-async function succeed(request: Promise<{ readonly kind: string }>): Promise<void> {
+export async function succeed(request: Promise<{ readonly kind: string }>): Promise<void> {
   const outcome = await request;
   if (outcome.kind !== 'receipt') throw new Error(`A request failed: ${JSON.stringify(outcome)}`);
 }

@@ -10,6 +10,7 @@ import { defaultSettings } from '../../../src/base/config.ts';
 import { seededRandom } from '../../../src/base/prng.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { encodeProposal, type Proposal } from '../../../src/chat/commands/proposal-codec.ts';
+import type { Command } from '../../../src/chat/commands/registry.ts';
 import { ChatMachine } from '../../../src/chat/machine.ts';
 import { readConfig } from '../../../src/cli/cluster/nodes.ts';
 import type { Session } from '../../../src/client/index.ts';
@@ -44,7 +45,11 @@ export interface PopulationSize {
   readonly groupsEach?: number;
   /** Further messages, each with a different file of a few bytes; default 0. */
   readonly files?: number;
+  /** Direct conversations of each account, with one message each; an even number, default 0. */
+  readonly directsEach?: number;
   readonly hasDisplayNames?: boolean;
+  /** What each person does after all that. */
+  readonly lastCommandOf?: (person: Person) => Command;
 }
 
 export interface Person {
@@ -69,7 +74,9 @@ export async function populate(cluster: RealCluster, size: PopulationSize): Prom
   const { index, term, engine } = await applyAll(machine, first.store, [
     accountProposals(machine, size, people),
     messageProposals(machine, size),
+    directProposals(machine, size),
     fileProposals(machine, size, cluster),
+    lastProposals(size, people),
   ]);
   for (const { log, store } of [first, ...others]) {
     await log.restart({ index, term, data: engine }, false);
@@ -142,8 +149,11 @@ function* accountProposals(
     }
     const session = people[at]?.session;
     if (session === undefined) continue;
-    const numbering = { session: session.id, secretHash: hashSecret(session.secret), sequence: 1, lowest: 1 };
-    yield { numbering, actor: null, command: { kind: 'login', account, credential } };
+    yield {
+      numbering: numberingOf(session, 1),
+      actor: null,
+      command: { kind: 'login', account, credential },
+    };
   }
 }
 
@@ -162,6 +172,34 @@ function* messageProposals(machine: ChatMachine, size: PopulationSize): Iterable
       command: { kind: 'send', to: `#${groupOf(author)}`, body, replyTo: null, wantsReceipt: false },
     };
   }
+}
+
+function* directProposals(
+  machine: ChatMachine,
+  { accounts, directsEach = 0 }: PopulationSize,
+): Iterable<Proposal> {
+  const body = { kind: 'text', text: 'hello' } as const;
+  for (let at = 0; at < accounts; at++) {
+    const actor = { account: accountOf(machine, at).id, session: null };
+    for (let step = 1; step <= directsEach / 2; step++) {
+      const to = nameOf((at + step) % accounts);
+      yield {
+        numbering: null,
+        actor,
+        command: { kind: 'send', to, body, replyTo: null, wantsReceipt: false },
+      };
+    }
+  }
+}
+
+function* lastProposals({ lastCommandOf }: PopulationSize, people: readonly Person[]): Iterable<Proposal> {
+  if (lastCommandOf === undefined) return;
+  for (const person of people)
+    yield { numbering: numberingOf(person.session, 2), actor: null, command: lastCommandOf(person) };
+}
+
+function numberingOf({ id, secret }: Session, sequence: number): Proposal['numbering'] {
+  return { session: id, secretHash: hashSecret(secret), sequence, lowest: sequence };
 }
 
 function* fileProposals(
