@@ -43,7 +43,7 @@ export class Outbound implements OutboundPorts {
     const { secrets, rules } = this.push;
     const contact = config.push.contact ?? `https://${new URL(publicOrigin(config, node)).hostname}`;
     const sender = new PushSender({ secrets, view, caller: new GuardedCaller(clock, rules), clock, contact });
-    const audience = new Audience(view, history);
+    const audience = new Audience(view, history, clock);
     const follow = (leader: number | null): void => {
       if ((leader === node) === (this.#runner !== null)) return;
       void this.#runner?.stop();

@@ -9,6 +9,7 @@ import { isIP, type LookupFunction } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import { KIB } from '../../base/limits.ts';
 import { type HookAddressRules, isPublicAddress, urlFault } from '../requests/hook-address.ts';
+import { ConnectionPool } from './connection-pool.ts';
 
 export interface OutboundCall {
   readonly url: string;
@@ -17,6 +18,8 @@ export interface OutboundCall {
   readonly body?: string | Uint8Array;
   /** How much of the response to return. Absent: only its status. */
   readonly keepBytes?: number;
+  /** Saves a handshake, but fails if the receiver closes the idle connection at that moment. For callers that retry. */
+  readonly reusesConnection?: boolean;
 }
 
 export interface OutboundContent {
@@ -50,6 +53,8 @@ export class GuardedCaller implements OutboundCaller {
   readonly #clock: Clock;
   readonly #rules: HookAddressRules;
   readonly #resolve: typeof lookup;
+  /** Not shared with other callers: each of its connections has passed this caller's address check. */
+  readonly #pool = new ConnectionPool();
 
   /** `resolve` is for tests. */
   constructor(clock: Clock, rules: HookAddressRules, resolve: typeof lookup = lookup) {
@@ -66,17 +71,17 @@ export class GuardedCaller implements OutboundCaller {
   }
 
   #send(
-    { url, headers, body, keepBytes }: OutboundCall,
+    { url, headers, body, keepBytes, reusesConnection = false }: OutboundCall,
     signal: AbortSignal,
     settle: (answer: OutboundAnswer) => void,
   ): void {
-    const request = new URL(url).protocol === 'https:' ? secureRequest : plainRequest;
+    const isSecure = new URL(url).protocol === 'https:';
+    const request = isSecure ? secureRequest : plainRequest;
     const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) };
     const sent = request(url, {
       method: body === undefined ? 'GET' : 'POST',
       headers: { ...headers, ...length },
-      // No reuse: a pooled connection would skip the address check.
-      agent: false,
+      agent: reusesConnection && this.#pool.agent(isSecure),
       lookup: this.#checkedLookup,
       signal,
     });
@@ -86,6 +91,7 @@ export class GuardedCaller implements OutboundCaller {
     const end = (fault: string): void => {
       timer.cancel();
       settle(answerOf(fault));
+      // Has no effect on a connection that has returned to the pool.
       sent.destroy();
     };
     sent.on('error', (error: NodeJS.ErrnoException) => end(error.code ?? error.message));

@@ -1,9 +1,11 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { inSlices } from '../../base/slices.ts';
+import { TurnQueue } from '../../base/turn-queue.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import type { ChatEvent, ConversationId } from '../../chat/vocabulary/types.ts';
-import type { ChatView } from '../../chat/vocabulary/view.ts';
+import type { ChatView, ConversationView } from '../../chat/vocabulary/view.ts';
 import type { Audience, Notification, Span } from './audience.ts';
 import { concurrency, PushQueue } from './push-queue.ts';
 import type { PushOutcome, PushSender } from './push-sender.ts';
@@ -19,12 +21,19 @@ export interface PushRunnerOptions {
 
 /** Time in which a reader who looks at a conversation marks a message as read, and is not notified. */
 const roundMs = 2_000;
+/** Leaves the time after an election to the clients that come back. */
+const resumeMs = 1_000;
 const endedPerCommand = 500;
+/** Notifications that are no longer wanted are cheap: this many take one turn. */
+const skipsPerTurn = 64;
 
 /** Sends notifications during one term of this node as the leader, beginning at the replicated cursor. Has no timer while nothing is to do. */
 export class PushRunner {
   readonly #options: PushRunnerOptions;
   readonly #queue: PushQueue;
+  /** Encrypting blocks the event loop, so each notification has a turn of its own. */
+  readonly #turns: TurnQueue;
+  #skips = 0;
   readonly #term = new AbortController();
   /** Subscriptions to remove: log index by id. */
   readonly #ended = new Map<string, number>();
@@ -38,22 +47,15 @@ export class PushRunner {
   constructor(options: PushRunnerOptions) {
     this.#options = options;
     this.#queue = new PushQueue((notification) => this.#send(notification), options.clock, options.logger);
+    this.#turns = new TurnQueue(options.clock);
     // Requests that are closing still listen.
     setMaxListeners(2 * concurrency, this.#term.signal);
   }
 
   /** Entries that this node has yet to apply follow as events. */
   start(): void {
-    const { view } = this.#options;
-    for (const account of view.push.accounts()) {
-      for (const { id, index, session } of view.push.of(account)) {
-        if (view.session(session) === undefined) this.#ended.set(id, index);
-      }
-      for (const { id, firstSequence, lastSequence, lastIndex } of view.conversationsOf(account)) {
-        if (lastIndex > view.push.cursor) this.#note(id, firstSequence, lastSequence, lastIndex);
-      }
-    }
-    this.#schedule();
+    const { view, clock } = this.#options;
+    if (view.push.size > 0) this.#round = clock.after(resumeMs, () => void this.#resume());
   }
 
   applied(events: readonly ChatEvent[]): void {
@@ -75,6 +77,24 @@ export class PushRunner {
     return recorded;
   }
 
+  /** Finds what earlier leaders have left. No round runs meanwhile, since it would move the cursor past that. */
+  async #resume(): Promise<void> {
+    const { view, clock } = this.#options;
+    for await (const accounts of inSlices(view.push.accounts(), clock)) {
+      for (const { id, index, session } of accounts.flatMap((account) => view.push.of(account))) {
+        if (view.session(session) === undefined) this.#ended.set(id, index);
+      }
+    }
+    for await (const conversations of inSlices(subscribedConversations(view), clock)) {
+      if (this.#term.signal.aborted) return;
+      for (const { id, firstSequence, lastSequence, lastIndex } of conversations) {
+        if (lastIndex > view.push.cursor) this.#note(id, firstSequence, lastSequence, lastIndex);
+      }
+    }
+    this.#round = null;
+    this.#schedule();
+  }
+
   #note(id: ConversationId, first: number, last: number, index: number): void {
     const known = this.#arrived.get(id) ?? { first, last };
     this.#arrived.set(id, { first: Math.min(first, known.first), last: Math.max(last, known.last) });
@@ -91,14 +111,10 @@ export class PushRunner {
   }
 
   async #run(spans: ReadonlyMap<ConversationId, Span>, index: number): Promise<void> {
-    const { view, audience, clock, logger } = this.#options;
-    const after = Math.max(this.#queuedIndex, view.push.cursor);
+    const { clock, logger } = this.#options;
     try {
-      for (const [id, span] of spans) {
-        const found = await audience.find(id, span, after, clock.wallMs());
-        if (this.#term.signal.aborted) return;
-        for (const notification of found) this.#queue.add(notification);
-      }
+      for await (const slice of inSlices(spans, clock)) await this.#enqueue(slice);
+      if (this.#term.signal.aborted) return;
       this.#queuedIndex = index;
       this.#queue.flush();
       await this.#record();
@@ -110,15 +126,33 @@ export class PushRunner {
     this.#schedule();
   }
 
-  async #send({ subscription: { id, index }, message }: Notification): Promise<PushOutcome> {
-    const { view, audience, sender, clock } = this.#options;
+  async #enqueue(spans: readonly (readonly [ConversationId, Span])[]): Promise<void> {
+    const { view, audience } = this.#options;
+    const after = Math.max(this.#queuedIndex, view.push.cursor);
+    for (const [id, span] of spans) {
+      if (this.#term.signal.aborted) return;
+      for await (const notification of audience.find(id, span, after)) this.#queue.add(notification);
+    }
+  }
+
+  /** With the subscription as it is now; null if the notification is no longer wanted. */
+  #current({ subscription: { id, index }, message }: Notification): Notification | null {
+    const { view, audience, clock } = this.#options;
     const subscription = view.push.byId(id);
-    if (subscription?.index !== index || !audience.isDue(subscription.account, message, clock.wallMs()))
-      return { kind: 'done' };
-    const hasEnded = view.session(subscription.session) === undefined;
-    const outcome: PushOutcome = hasEnded
-      ? { kind: 'ended' }
-      : await sender.send({ subscription, message }, this.#term.signal);
+    if (this.#term.signal.aborted || subscription?.index !== index) return null;
+    return audience.isDue(subscription.account, message, clock.wallMs()) ? { subscription, message } : null;
+  }
+
+  async #send(queued: Notification): Promise<PushOutcome> {
+    const { view, sender } = this.#options;
+    if (this.#current(queued) !== null || ++this.#skips % skipsPerTurn === 0) await this.#turns.wait();
+    const notification = this.#current(queued);
+    if (notification === null) return { kind: 'done' };
+    const { id, index, session } = notification.subscription;
+    const outcome: PushOutcome =
+      view.session(session) === undefined
+        ? { kind: 'ended' }
+        : await sender.send(notification, this.#term.signal);
     if (outcome.kind === 'ended') this.#ended.set(id, index);
     return outcome;
   }
@@ -131,4 +165,9 @@ export class PushRunner {
     const { kind } = await proposeOwn({ kind: 'note-push', cursor, ended });
     if (kind === 'applied') for (const { id } of ended) this.#ended.delete(id);
   }
+}
+
+/** With repetitions. */
+function* subscribedConversations(view: ChatView): Iterable<ConversationView> {
+  for (const account of view.push.accounts()) yield* view.conversationsOf(account);
 }

@@ -4,6 +4,7 @@ import type { ChatView } from '../../chat/vocabulary/view.ts';
 import { faultOf, isSuccess, type OutboundCaller } from '../http/outbound-caller.ts';
 import type { PushSecrets } from '../secrets/push-secrets.ts';
 import type { Notification } from './audience.ts';
+import { SilentServices } from './silent-services.ts';
 
 export type PushOutcome =
   | { readonly kind: 'done' }
@@ -21,6 +22,8 @@ export interface PushSenderOptions {
   readonly contact: string;
 }
 
+type Library = Pick<typeof import('web-push'), 'encrypt' | 'getVapidHeaders'>;
+
 /** Push services take 4,096 bytes. */
 const textChars = 500;
 /** How long a push service keeps a notification for a device that is off. */
@@ -35,6 +38,9 @@ export class PushSender {
   readonly #options: PushSenderOptions;
   /** By origin of the push service. */
   readonly #tokens = new Map<string, { readonly header: string; readonly untilMs: number }>();
+  readonly #silent = new SilentServices();
+  /** Loaded when first needed, to keep the start of a node short. */
+  #library: Promise<Library> | null = null;
 
   constructor(options: PushSenderOptions) {
     this.#options = options;
@@ -46,11 +52,11 @@ export class PushSender {
     const target = secrets.targets.open(subscription.sealed);
     // Restored into a cluster with another key.
     if (target === null) return { kind: 'ended' };
-    // Loaded when first needed, to keep the start of a node short.
-    const { encrypt } = await import('web-push');
+    this.#library ??= import('web-push');
+    const library = await this.#library;
     const { origin } = new URL(target.endpoint);
     const headers = {
-      authorization: await this.#authorization(origin),
+      authorization: this.#authorization(library, origin),
       'content-type': 'application/octet-stream',
       'content-encoding': encoding,
       ttl: String(ttlSeconds),
@@ -58,8 +64,11 @@ export class PushSender {
       // Replaces a notification of the conversation that still waits at the service.
       topic: secrets.idOf(`${subscription.id} ${message.conversation}`),
     };
-    const body = encrypt(target.p256dh, target.auth, payloadOf(view, notification), encoding).cipherText;
-    const answer = await caller.call({ url: target.endpoint, headers, body }, signal);
+    const answer = await this.#silent.call(origin, () => {
+      const payload = payloadOf(view, notification);
+      const body = library.encrypt(target.p256dh, target.auth, payload, encoding).cipherText;
+      return caller.call({ url: target.endpoint, headers, body, reusesConnection: true }, signal);
+    });
     if (isSuccess(answer)) return { kind: 'done' };
     const fault = `${origin}: ${faultOf(answer)}`;
     if (answer.kind === 'failed') return { kind: 'failed', fault, retryMs: 0 };
@@ -68,8 +77,7 @@ export class PushSender {
     return { kind: 'failed', fault, retryMs: status === 429 || status >= 500 ? retryAfterMs : null };
   }
 
-  async #authorization(origin: string): Promise<string> {
-    const { getVapidHeaders } = await import('web-push');
+  #authorization({ getVapidHeaders }: Library, origin: string): string {
     const { secrets, contact, clock } = this.#options;
     const known = this.#tokens.get(origin);
     if (known !== undefined && known.untilMs > clock.wallMs()) return known.header;

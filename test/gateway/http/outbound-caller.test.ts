@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import t from 'tap';
 import { systemClock } from '../../../src/base/system-clock.ts';
+import { maxIdleHosts } from '../../../src/gateway/http/connection-pool.ts';
 import { GuardedCaller, retryAfter } from '../../../src/gateway/http/outbound-caller.ts';
 import { isPublicAddress, urlFault } from '../../../src/gateway/requests/hook-address.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
@@ -70,6 +71,25 @@ t.test('caller: connects to the address that was checked, without a second DNS l
   t.same(await caller.call(hookCall(url), open), { kind: 'answered', status: 204 });
   t.equal(times(), 1, 'one DNS lookup');
   await receiver.close();
+});
+
+t.test('caller: reuses a connection only on request, within one caller, and for few hosts', async (t) => {
+  const receiver = await Receiver.open();
+  t.teardown(() => receiver.close());
+  const { resolve, times } = resolving(['127.0.0.1']);
+  const newCaller = () => new GuardedCaller(systemClock, { allowPrivate: true }, resolve);
+  const connectionsOf = async (caller: GuardedCaller, host: string, reusesConnection: boolean) => {
+    const before = times();
+    const call = { ...hookCall(receiver.url.replace('127.0.0.1', `${host}.example`)), reusesConnection };
+    for (let at = 0; at < 3; at++) t.match(await caller.call(call, open), { status: 204 });
+    return times() - before;
+  };
+  const caller = newCaller();
+  t.equal(await connectionsOf(caller, 'push', true), 1);
+  t.equal(await connectionsOf(caller, 'push', false), 3);
+  t.equal(await connectionsOf(newCaller(), 'push', true), 1);
+  for (let at = 1; at < maxIdleHosts; at++) await connectionsOf(caller, `host${at}`, true);
+  t.equal(await connectionsOf(caller, 'further', true), 3);
 });
 
 t.test('caller: returns the status of a redirect and does not follow it', async (t) => {

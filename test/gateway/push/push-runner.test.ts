@@ -2,12 +2,14 @@
 import { randomBytes } from 'node:crypto';
 import t from 'tap';
 import type { Command } from '../../../src/chat/commands/registry.ts';
+import type { OutboundCaller } from '../../../src/gateway/http/outbound-caller.ts';
 import { Audience, type Notification } from '../../../src/gateway/push/audience.ts';
 import { PushRunner } from '../../../src/gateway/push/push-runner.ts';
 import { type PushOutcome, PushSender } from '../../../src/gateway/push/push-sender.ts';
 import { HistoryReader } from '../../../src/gateway/reads/history.ts';
 import { PushSecrets } from '../../../src/gateway/secrets/push-secrets.ts';
 import { textTo, World } from '../../chat/support/world.ts';
+import { until } from '../../harness/until.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
 import { recordLog } from '../bots/support/log-lines.ts';
 import { browserKeys } from './support/browser-keys.ts';
@@ -32,15 +34,19 @@ class Scene {
     world.raw({ kind: 'create-group', name: 'team', passwordHash: null }, ann);
     this.team = `g:${world.index}`;
     world.raw({ kind: 'add-member', name: 'team', member: 'bob' }, ann);
-    for (const [id, account] of Object.entries({ ann, bob })) {
-      world.numbered(account, 1, {
-        kind: 'login',
-        account,
-        credential: world.machine.accountById(account)?.credential ?? 0,
-      });
-      this.subscribe(account, id);
-    }
+    for (const [id, account] of Object.entries({ ann, bob })) this.#enter(account, id);
     this.lead();
+  }
+
+  /** Further subscribers, `p0` and so on, who are only in the lobby. */
+  crowd(size: number): void {
+    for (let at = 0; at < size; at++) this.#enter(this.world.register(`p${at}`), `p${at}`);
+  }
+
+  #enter(account: number, id: string): void {
+    const credential = this.world.machine.accountById(account)?.credential ?? 0;
+    this.world.numbered(account, 1, { kind: 'login', account, credential });
+    this.subscribe(account, id);
   }
 
   by(account: number, command: Command): void {
@@ -73,7 +79,7 @@ class Scene {
       return this.outcome(notification);
     };
     const proposeOwn = async (command: Command) => ({ ...world.raw(command), kind: 'applied' });
-    const audience = new Audience(view, new HistoryReader({ view, clock, store: { readStream } }));
+    const audience = new Audience(view, new HistoryReader({ view, clock, store: { readStream } }), clock);
     this.runner = new PushRunner({
       view,
       clock,
@@ -158,6 +164,93 @@ t.test('push: the next leader sends what was pending or new, and not what is bel
   t.strictSame((await scene.take()).sort(), ['bob: @bob new', 'bob: pending']);
 });
 
+t.test('push: a new leader looks for what is left later, and a newer message does not hide it', async (t) => {
+  const scene = new Scene();
+  scene.crowd(2_500);
+  scene.say('#lobby', 'talk');
+  await scene.runner?.stop();
+  scene.say('p2499', 'left');
+  const { machine } = scene.world;
+  const reads = t.capture(machine, 'conversationsOf', machine.conversationsOf);
+  scene.lead();
+  t.equal(reads().length, 0, 'nothing is read in the turn of the election');
+  scene.say('bob', 'newer');
+  t.strictSame((await scene.take()).sort(), ['bob: newer', 'p2499: left']);
+});
+
+t.test('push: a busy lobby reads each setting once, and @all reaches everybody once', async (t) => {
+  const scene = new Scene();
+  scene.crowd(2_500);
+  const { preferences } = scene.world.machine;
+  const read = preferences.of.bind(preferences);
+  let reads = 0;
+  preferences.of = (...member) => {
+    reads += 1;
+    return read(...member);
+  };
+  for (const text of ['@all', '@p7', ...Array(100).fill('talk')]) scene.say('#lobby', text);
+  reads = 0;
+  const sent = await scene.take();
+  t.equal(reads, 2_502);
+  t.strictSame([sent.length, new Set(sent).size], [2_501, 2_501]);
+  t.strictSame(
+    sent.filter((line) => !line.endsWith('@all')),
+    ['p7: @p7'],
+  );
+});
+
+t.test('push: other work runs between two notifications', async (t) => {
+  const scene = new Scene();
+  scene.crowd(100);
+  const sentAtNextTurn = new Promise<number>((resolve) => {
+    scene.outcome = () => {
+      scene.clock.after(0, () => resolve(scene.sent.length));
+      return { kind: 'done' };
+    };
+  });
+  scene.say('#lobby', '@all');
+  t.equal((await scene.take()).length, 101);
+  t.ok((await sentAtNextTurn) <= 2);
+});
+
+t.test('push: a silent service with many subscribers delays the others only briefly', async (t) => {
+  const scene = new Scene();
+  const { clock } = scene;
+  scene.crowd(300);
+  const secrets = new PushSecrets(new Uint8Array(32), randomBytes);
+  const { keys } = browserKeys();
+  let isSilent = true;
+  const delivered = new Set<string>();
+  const call: OutboundCaller['call'] = async ({ url }) => {
+    const hangs = isSilent && url.includes('service0');
+    await new Promise<void>((resolve) => clock.after(hangs ? 10_000 : 30, resolve));
+    if (hangs) return { kind: 'failed', fault: 'no answer in time' };
+    delivered.add(url);
+    return { kind: 'answered', status: 201 };
+  };
+  const sender = new PushSender({
+    secrets,
+    view: scene.world.machine,
+    clock,
+    contact: 'mailto:ops@chat.example',
+    caller: { call },
+  });
+  scene.outcome = ({ subscription, message }) => {
+    const endpoint = `https://service${subscription.account % 2}.example/${subscription.id}`;
+    const sealed = secrets.targets.seal({ endpoint, ...keys });
+    return sender.send({ subscription: { ...subscription, sealed }, message }, new AbortController().signal);
+  };
+  scene.say('p0', 'the sender loads its library in real time');
+  await until('it is delivered', 20_000, () => clock.advance(100).then(() => delivered.size === 1));
+  delivered.clear();
+  scene.say('#lobby', '@all');
+  await clock.advance(30_000);
+  t.equal(delivered.size, 150);
+  isSilent = false;
+  await clock.advance(200_000);
+  t.equal(delivered.size, 301, 'and gets its notifications when it answers again');
+});
+
 t.test('push: gives up after five attempts, and a silent service delays nobody else', async (t) => {
   const scene = new Scene();
   scene.outcome = ({ subscription }) => (subscription.id === 'ann' ? new Promise(() => undefined) : failure);
@@ -190,7 +283,7 @@ t.test('push: a subscription ends with its login, its endpoint or its account, o
 t.test('sender: fits the longest message, and tells the answers of the service apart', async (t) => {
   const scene = new Scene();
   scene.say('bob', '語'.repeat(2_700));
-  await scene.clock.advance(2_000);
+  await scene.clock.advance(6_000);
   const [{ subscription, message }] = scene.sent as [Notification];
   const secrets = new PushSecrets(new Uint8Array(32), randomBytes);
   const sealed = secrets.targets.seal({ endpoint: 'https://push.example/secret', ...browserKeys().keys });
