@@ -1,4 +1,4 @@
-/** Threads and pins as one account may see them. Call these after a read barrier; they reject with `CodedError`. */
+/** Threads and pins as one account may see them. Call these after a read barrier; they fail with `CodedError`. */
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { firstAbove } from '../../base/sorted.ts';
@@ -40,15 +40,19 @@ export class ThreadReads {
     return await this.#history.pick(id, all.filter((each) => each > after).slice(0, limit));
   }
 
-  async followed(account: AccountId, request: ThreadsRequest): Promise<readonly ThreadEntry[]> {
+  /** The last answered first. */
+  followed(account: AccountId, request: ThreadsRequest): readonly Thread[] {
     const view = this.#view;
     const { limit = limits.historyDefaultMessages } = request;
     const readable = this.#followedBy(account, request).filter(({ conversation }) =>
       view.conversation(conversation)?.includes(account),
     );
-    readable.sort((a, b) => b.lastMs - a.lastMs || b.root - a.root);
+    return readable.sort((a, b) => b.lastMs - a.lastMs || b.root - a.root).slice(0, limit);
+  }
+
+  async entriesOf(account: AccountId, followed: readonly Thread[]): Promise<readonly ThreadEntry[]> {
     const entries: ThreadEntry[] = [];
-    for (const { conversation, root: sequence, replies, followers } of readable.slice(0, limit)) {
+    for (const { conversation, root: sequence, replies, followers } of followed) {
       const read = followers.find((follower) => follower.account === account)?.read ?? 0;
       const unread = replies.length - firstAbove(replies, (reply) => reply > read);
       for (const root of await this.#history.pick(conversation, [sequence]))

@@ -3,6 +3,7 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
+import { TurnBudget } from '../../base/turn-budget.ts';
 import { TurnQueue } from '../../base/turn-queue.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Watchers } from '../../delivery/watchers.ts';
@@ -14,7 +15,7 @@ import type { ConnectionContext } from '../connections/context.ts';
 import { ConversationReads, type PresenceView } from '../reads/conversation-reads.ts';
 import type { HistoryReader } from '../reads/history.ts';
 import { MessageSearch, type SearchPort } from '../reads/message-search.ts';
-import { type ListPage, ListPager } from '../reads/name-lists.ts';
+import { type ListPage, ListPager, pageItems } from '../reads/name-lists.ts';
 import { listUsers, PeopleReads, readPicture } from '../reads/people-reads.ts';
 import { ThreadReads } from '../reads/thread-reads.ts';
 import type { AccountService } from './account-service.ts';
@@ -42,6 +43,10 @@ export interface ReadServiceOptions {
 
 type OwnRead = Exclude<ReadRequest['op'], ListRequest['op'] | 'profile' | 'online' | 'preview'>;
 
+const turnBudgetMs = 10;
+/** Of one connection, while more than a page of people are online: each reply is built whole. */
+export const maxWaitingOnline = 16;
+
 export class ReadService {
   readonly #options: ReadServiceOptions;
   readonly #reads: ConversationReads;
@@ -49,6 +54,9 @@ export class ReadService {
   readonly #threads: ThreadReads;
   readonly #search: MessageSearch;
   readonly #pager: ListPager;
+  /** For lists that have no pages. */
+  readonly #budget: TurnBudget;
+  #lastOnline = 0;
 
   constructor(options: ReadServiceOptions) {
     const { view, presence, history, search = null } = options;
@@ -58,6 +66,7 @@ export class ReadService {
     this.#threads = new ThreadReads(view, history);
     this.#search = new MessageSearch(view, history, search);
     this.#pager = new ListPager(new TurnQueue(options.clock));
+    this.#budget = new TurnBudget(options.clock, turnBudgetMs);
   }
 
   /** Rejects with `CodedError`. */
@@ -70,10 +79,10 @@ export class ReadService {
       case 'preview':
         return receipt({ op: 'preview', preview: await outbound.preview(context, request.url) });
       case 'online':
-        return receipt({ op: 'online', online: this.#reads.online() });
+        return receipt(await this.#online(context));
       default:
         if (context.identity === null) return rejection('AUTH_REQUIRED');
-        return receipt(await this.#readOwn(context.identity.account, request));
+        return receipt(await this.#readOwn(context, context.identity.account, request));
     }
   }
 
@@ -107,13 +116,29 @@ export class ReadService {
     assert(false, 'a list has a last page');
   }
 
-  async #readOwn(account: number, request: Extract<ReadRequest, { op: OwnRead }>): Promise<Success> {
+  #online(context: ConnectionContext): Promise<Success> {
+    if (this.#lastOnline > pageItems && this.#budget.waitingOf(context) >= maxWaitingOnline)
+      throw new CodedError('BUSY');
+    return this.#budget.run(context, () => {
+      const online = this.#reads.online();
+      this.#lastOnline = online.length;
+      return { op: 'online', online };
+    });
+  }
+
+  async #readOwn(
+    context: ConnectionContext,
+    account: number,
+    request: Extract<ReadRequest, { op: OwnRead }>,
+  ): Promise<Success> {
     const { view, store, history, tokens, hooks, amendments, outbound } = this.#options;
     switch (request.op) {
       case 'conversations':
         return {
           op: 'conversations',
-          conversations: this.#reads.conversations(account, request.conversation),
+          conversations: await this.#budget.run(context, () =>
+            this.#reads.conversations(account, request.conversation),
+          ),
         };
       case 'tokens':
         return tokens.list(account);
@@ -141,8 +166,10 @@ export class ReadService {
         return { op: 'pins', messages: await this.#threads.pins(account, request.conversation) };
       case 'thread':
         return { op: 'thread', messages: await this.#threads.thread(account, request) };
-      case 'threads':
-        return { op: 'threads', threads: await this.#threads.followed(account, request) };
+      case 'threads': {
+        const followed = await this.#budget.run(context, () => this.#threads.followed(account, request));
+        return { op: 'threads', threads: await this.#threads.entriesOf(account, followed) };
+      }
       case 'find':
         return await this.#search.find(account, request);
       default:
