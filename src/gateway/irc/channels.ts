@@ -79,7 +79,7 @@ export class Channels {
 
   /** Brings every channel and its names up to date, as fast as the client reads. */
   async reconcileAll(): Promise<void> {
-    const { view } = this.#network;
+    const { view, budgets } = this.#network;
     const groups = view
       .conversationsOf(this.#account.id)
       .filter((conversation) => conversation.kind === 'group');
@@ -87,11 +87,16 @@ export class Channels {
     // Known channels first: a new group may have the name of one that is gone.
     for (const id of new Set([...this.#joined.keys(), lobby.id, ...groups.map((group) => group.id)])) {
       if (!(await this.#output.transport.drained())) return;
-      this.reconcile(id, {}, this.has(id) ? null : await this.#readTime(id));
-      const channel = this.#joined.get(id);
-      if (channel === undefined || channel === lobby || this.#listed.has(view.membersInOrder(id))) continue;
-      this.#write(channel, this.#names(channel));
+      const readMs = this.has(id) ? null : await this.#readTime(id);
+      await budgets.logins.run(this, () => this.#reconcileWithNames(id, readMs));
     }
+  }
+
+  #reconcileWithNames(id: ConversationId, readMs: number | null): void {
+    this.reconcile(id, {}, readMs);
+    const channel = this.#joined.get(id);
+    if (channel === undefined || channel === lobby) return;
+    if (!this.#listed.has(this.#network.view.membersInOrder(id))) this.#write(channel, this.#names(channel));
   }
 
   /** `readMs`: the read marker, should the channel be new to the client. */

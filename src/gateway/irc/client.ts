@@ -38,7 +38,12 @@ export class Client {
   constructor(network: Network, connection: LineConnection) {
     this.network = network;
     this.#connection = connection;
-    this.output = new Output(connection.transport, network.serverName, network.clock);
+    this.output = new Output(
+      connection.transport,
+      network.serverName,
+      network.clock,
+      network.budgets.replies,
+    );
   }
 
   disconnect(reason: string): void {

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import { Listeners } from '../../base/listeners.ts';
-import type { Account, AccountId } from '../../chat/vocabulary/types.ts';
+import type { TurnBudget } from '../../base/turn-budget.ts';
+import type { Account, AccountId, NamedAccount } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import { type Presence, returnMs } from '../../delivery/presence.ts';
 import { nickOf } from '../../protocol/irc/identifiers.ts';
@@ -13,6 +14,8 @@ export interface DirectoryOptions {
   readonly view: ChatView;
   readonly presence: Presence;
   readonly notes: UserNotes;
+  /** Thousands go offline at once after their node has failed. */
+  readonly budget: TurnBudget;
   readonly host: string;
 }
 
@@ -31,6 +34,8 @@ export class Directory {
   readonly #options: DirectoryOptions;
   /** With the timer of those who have no connection left. */
   readonly #online = new Map<AccountId, Timer | null>();
+  /** Of those who are online and were listed. Each login lists them all. */
+  readonly #names = new Map<AccountId, NamedAccount>();
   readonly #unsubscribe: () => void;
   #peak = 0;
 
@@ -49,8 +54,7 @@ export class Directory {
 
   /** `peak`: the most who were online since this node started. */
   count(): { readonly online: number; readonly invisible: number; readonly peak: number } {
-    let invisible = 0;
-    for (const account of this.#online.keys()) if (this.notes.of(account).isInvisible) invisible += 1;
+    const invisible = this.notes.invisible().filter((account) => this.#online.has(account)).length;
     return { online: this.#online.size, invisible, peak: this.#peak };
   }
 
@@ -62,8 +66,13 @@ export class Directory {
     return this.#online.has(id);
   }
 
-  online(): readonly Account[] {
-    return [...this.#online.keys()].flatMap((id) => this.#options.view.accountById(id) ?? []);
+  online(): readonly NamedAccount[] {
+    const online: NamedAccount[] = [];
+    for (const id of this.#online.keys()) {
+      const named = this.#names.get(id) ?? this.#lookUp(id);
+      if (named !== undefined) online.push(named);
+    }
+    return online;
   }
 
   /** Undefined for somebody who is not away. */
@@ -93,6 +102,7 @@ export class Directory {
   /** Takes an account offline at once. Returns whether it was online. */
   remove(account: AccountId): boolean {
     this.#online.get(account)?.cancel();
+    this.#names.delete(account);
     return this.#online.delete(account);
   }
 
@@ -102,8 +112,14 @@ export class Directory {
     for (const timer of this.#online.values()) timer?.cancel();
   }
 
+  #lookUp(id: AccountId): NamedAccount | undefined {
+    const account = this.#options.view.accountById(id);
+    if (account !== undefined) this.#names.set(id, { id, name: account.name });
+    return account;
+  }
+
   #observe(account: AccountId): void {
-    const { presence, clock } = this.#options;
+    const { presence, clock, budget } = this.#options;
     const timer = this.#online.get(account);
     if (presence.isOnline(account)) {
       timer?.cancel();
@@ -112,10 +128,12 @@ export class Directory {
       if (timer === undefined) this.presenceChanges.notify(account);
     } else if (timer === null) {
       const goOffline = (): void => {
+        if (this.#online.get(account) !== leaving) return;
         this.remove(account);
         this.presenceChanges.notify(account);
       };
-      this.#online.set(account, clock.after(returnMs, goOffline));
+      const leaving = clock.after(returnMs, () => void budget.run(this, goOffline));
+      this.#online.set(account, leaving);
     }
   }
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { TurnBudget } from '../../base/turn-budget.ts';
 import type { TurnQueue } from '../../base/turn-queue.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Counters } from '../connections/counters.ts';
@@ -32,5 +33,7 @@ export interface Network {
   readonly devices: DeviceCursors;
   readonly leases: DeliveryLeases;
   readonly floods: TurnQueue;
+  /** Separate, so that the replies to those who are connected do not wait behind a crowd that logs in. */
+  readonly budgets: Readonly<Record<'logins' | 'replies', TurnBudget>>;
   readonly outage: OutageDetector;
 }

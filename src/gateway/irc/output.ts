@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
+import type { TurnBudget } from '../../base/turn-budget.ts';
 import { type Capability, capabilityOfTag } from '../../protocol/irc/features.ts';
 import { formatLine, inBatch, type Outgoing, withTags } from '../../protocol/irc/message.ts';
 import { type Numeric, numerics } from '../../protocol/irc/numerics.ts';
@@ -27,13 +28,15 @@ export class Output {
   replyLines = 0;
   readonly #serverName: string;
   readonly #clock: Clock;
+  readonly #budget: TurnBudget;
   #response: LabelledResponse | null = null;
   #batches = 0;
 
-  constructor(transport: LineTransport, serverName: string, clock: Clock) {
+  constructor(transport: LineTransport, serverName: string, clock: Clock, budget: TurnBudget) {
     this.transport = transport;
     this.#serverName = serverName;
     this.#clock = clock;
+    this.#budget = budget;
   }
 
   has(capability: Capability): boolean {
@@ -75,6 +78,19 @@ export class Output {
     if (!this.transport.lags) this.push(line);
   }
 
+  /** Gives the same hint to many, and formats it once for each set of tags. */
+  static hintAll(outputs: readonly Output[], line: Outgoing): void {
+    const capabilities = ['time', ...Object.keys(line.tags ?? {})].map(capabilityOfTag);
+    const texts = new Map<number, string>();
+    for (const output of outputs) {
+      if (output.transport.lags) continue;
+      const form = capabilities.reduce((bits, name) => 2 * bits + Number(output.has(name)), 0);
+      const text = texts.get(form) ?? output.format([line]);
+      texts.set(form, text);
+      output.transport.write(text);
+    }
+  }
+
   /** Writes lines that answer the running command. */
   reply(...lines: readonly Outgoing[]): void {
     this.replyLines += lines.length;
@@ -89,14 +105,15 @@ export class Output {
 
   /** Writes a long reply as fast as the client reads it, and lets other connections run in between. */
   async replyAll(lines: Iterable<Outgoing>): Promise<void> {
-    let count = 0;
-    for (const line of lines) {
-      this.reply(line);
-      count += 1;
-      if (count % sliceLines !== 0) continue;
-      if (!(await this.transport.drained())) return;
-      await new Promise<void>((resolve) => this.#clock.after(0, resolve));
-    }
+    const iterator = lines[Symbol.iterator]();
+    const writeSlice = (): boolean => {
+      const slice: Outgoing[] = [];
+      for (let next = iterator.next(); next.done !== true; next = iterator.next())
+        if (slice.push(next.value) === sliceLines) break;
+      this.reply(...slice);
+      return slice.length === sliceLines;
+    };
+    while (await this.#budget.run(this, writeSlice)) if (!(await this.transport.drained())) return;
   }
 
   /** The same in a batch, if the client knows batches. */

@@ -1,7 +1,11 @@
 import { atMost } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
+import { TurnBudget } from '../../base/turn-budget.ts';
 import { TurnQueue } from '../../base/turn-queue.ts';
+import { foldName } from '../../chat/names/names.ts';
 import type { Account, AccountId, ChatEvent } from '../../chat/vocabulary/types.ts';
+import { addTo, type Lists, removeFrom } from '../../delivery/listener-lists.ts';
+import { MemberSelection } from '../../delivery/member-selection.ts';
 import type { Capability } from '../../protocol/irc/features.ts';
 import type { Outgoing } from '../../protocol/irc/message.ts';
 import type { Engine, PeerBus } from '../../replication/ports/engine.ts';
@@ -13,21 +17,26 @@ import { commitMs, DeviceCursors } from './device-cursors.ts';
 import { Directory } from './directory.ts';
 import type { Network } from './network.ts';
 import { OutageDetector } from './outage-detector.ts';
+import { Output } from './output.ts';
 import { IrcSession } from './session.ts';
 import type { User } from './user.ts';
 import { type Invitation, UserNotes } from './user-notes.ts';
 
 export interface IrcServerOptions
-  extends Omit<Network, 'directory' | 'devices' | 'leases' | 'floods' | 'outage'> {
+  extends Omit<Network, 'directory' | 'devices' | 'leases' | 'floods' | 'budgets' | 'outage'> {
   readonly node: number;
   readonly engine: Pick<Engine<unknown, ChatEvent>, 'onApplied' | 'onLeader'>;
   readonly bus: Pick<PeerBus, 'onPeer'>;
 }
 
+const turnBudgetMs = 4;
+
 /** The IRC connections of one node. Tells them what concerns people and the cluster; conversations reach them through their feeds. */
 export class IrcServer {
   readonly #network: Network;
   readonly #sessions = new Set<IrcSession>();
+  readonly #byAccount: Lists<AccountId, User> = new Map();
+  readonly #users = new MemberSelection(this.#byAccount);
   /** Display names of those who are online, to tell a new name from other changes of a profile. */
   readonly #displayNames = new Map<AccountId, string | null>();
   readonly #unsubscribe: readonly (() => void)[];
@@ -35,13 +44,25 @@ export class IrcServer {
   constructor({ node, engine, bus, ...options }: IrcServerOptions) {
     const { clock, view, service } = options;
     const { presence } = options.delivery;
-    const notes = new UserNotes(clock, presence, () => this.#users().map(({ account }) => account.id));
-    const directory = new Directory({ clock, view, presence, notes, host: options.name });
+    const notes = new UserNotes(clock, presence, () => this.#byAccount.keys());
+    const budgets = {
+      logins: new TurnBudget(clock, turnBudgetMs),
+      replies: new TurnBudget(clock, turnBudgetMs),
+    };
+    const directory = new Directory({
+      clock,
+      view,
+      presence,
+      notes,
+      budget: budgets.logins,
+      host: options.name,
+    });
     const outage = new OutageDetector(clock);
     this.#network = {
       ...options,
       directory,
       outage,
+      budgets,
       devices: new DeviceCursors(clock, view, service.proposeOwn),
       leases: new DeliveryLeases(clock, presence, node),
       floods: new TurnQueue(clock),
@@ -64,9 +85,13 @@ export class IrcServer {
   }
 
   open(connection: LineConnection): LineSession {
-    const session: IrcSession = new IrcSession(this.#network, connection, () =>
-      this.#sessions.delete(session),
-    );
+    const session: IrcSession = new IrcSession(this.#network, connection, {
+      entered: (user) => addTo(this.#byAccount, user.account.id, user),
+      ended: () => {
+        this.#sessions.delete(session);
+        if (session.user !== null) removeFrom(this.#byAccount, session.user.account.id, session.user);
+      },
+    });
     this.#sessions.add(session);
     return session;
   }
@@ -74,7 +99,7 @@ export class IrcServer {
   /** Before the connections close: ends delivery and stores what each client has, so that its next node repeats nothing. */
   async leave(): Promise<void> {
     const { clock, devices } = this.#network;
-    const confirmations = this.#users().flatMap(({ feed, probe }) => {
+    const confirmations = this.#users.all().flatMap(({ feed, probe }) => {
       if (probe === null) return [];
       feed.mute();
       return probe.confirm();
@@ -98,12 +123,6 @@ export class IrcServer {
     for (const part of [directory, devices, leases, outage]) part.stop();
   }
 
-  #users(): readonly User[] {
-    const users: User[] = [];
-    for (const { user } of this.#sessions) if (user !== null) users.push(user);
-    return users;
-  }
-
   #observe(event: ChatEvent): void {
     const { directory, view } = this.#network;
     if (event.kind === 'account-deleted') {
@@ -125,6 +144,7 @@ export class IrcServer {
     const isOnline = directory.isOnline(account);
     if (isOnline) this.#displayNames.set(id, account.displayName);
     else this.#displayNames.delete(id);
+    if (this.#byAccount.size === 0) return;
     this.#tellMonitors(account.name, isOnline ? directory.mask(account) : null);
     this.#tell(this.#neighboursOf(account), 'away-notify', awayLine(this.#network, account));
   }
@@ -140,7 +160,7 @@ export class IrcServer {
     const account = view.accountById(id);
     if (account === undefined || this.#displayNames.get(id) === account.displayName) return;
     if (directory.isOnline(account)) this.#displayNames.set(id, account.displayName);
-    const own = this.#users().filter((user) => user.account.id === id && !user.isRenaming);
+    const own = this.#users.among([id]).filter((user) => !user.isRenaming);
     const line = { ...directory.sender(account.name), command: 'SETNAME', text: directory.realName(account) };
     this.#tell([...own, ...this.#followersOf(account)], 'setname', line);
   }
@@ -149,44 +169,50 @@ export class IrcServer {
     const text = isDown
       ? 'This node cannot reach a majority of the cluster. Messages are refused until it can.'
       : 'The cluster has a majority again. Messages are accepted.';
-    for (const { output } of this.#users()) output.push(output.notice(text));
+    for (const { output } of this.#users.all()) output.push(output.notice(text));
   }
 
   #invite({ from, to, channel }: Invitation): void {
     const sender = this.#network.directory.sender(from);
-    for (const { account, output } of this.#users()) {
-      if (account.id === to) output.hint({ ...sender, command: 'INVITE', params: [account.name, channel] });
+    for (const { account, output } of this.#users.among([to])) {
+      output.hint({ ...sender, command: 'INVITE', params: [account.name, channel] });
     }
   }
 
   /** `mask` null: offline. */
   #tellMonitors(name: string, mask: string | null): void {
-    for (const { output } of this.#users().filter((user) => user.monitors(name))) {
+    for (const { output } of this.#monitorsOf(name)) {
       output.hint(output.numeric(mask === null ? 'monitorOffline' : 'monitorOnline', [], mask ?? name));
     }
   }
 
   #tell(users: Iterable<User>, capability: Capability, line: Outgoing): void {
-    for (const { output } of users) if (output.has(capability)) output.hint(line);
+    const outputs = Array.from(users, ({ output }) => output).filter((output) => output.has(capability));
+    Output.hintAll(outputs, line);
   }
 
   /** Others who share a group with the account. Large groups do not count, as for joins and departures. */
-  #neighboursOf({ id }: Account): readonly User[] {
-    if (this.#sessions.size === 0) return [];
-    const groups = this.#network.view
-      .conversationsOf(id)
-      .filter(
-        (conversation) => conversation.kind === 'group' && conversation.memberCount <= limits.noticeMembers,
-      );
-    return this.#users().filter(
-      ({ account, channels }) => account.id !== id && groups.some((group) => channels.has(group.id)),
-    );
+  #neighboursOf({ id }: Account): ReadonlySet<User> {
+    const neighbours = new Set<User>();
+    for (const group of this.#network.view.conversationsOf(id)) {
+      if (group.kind !== 'group' || group.memberCount > limits.noticeMembers) continue;
+      for (const user of this.#users.ofGroup(group, (account) => account !== id))
+        if (user.channels.has(group.id)) neighbours.add(user);
+    }
+    return neighbours;
+  }
+
+  /** Those who monitor the nick. */
+  #monitorsOf(name: string): readonly User[] {
+    const folded = foldName(name);
+    const monitors: User[] = [];
+    for (const { user } of this.#sessions) if (user?.monitored.has(folded) === true) monitors.push(user);
+    return monitors;
   }
 
   #followersOf(account: Account): ReadonlySet<User> {
-    const monitors = this.#users().filter(
-      (user) =>
-        user.account.id !== account.id && user.output.has('extended-monitor') && user.monitors(account.name),
+    const monitors = this.#monitorsOf(account.name).filter(
+      (user) => user.account.id !== account.id && user.output.has('extended-monitor'),
     );
     return new Set([...this.#neighboursOf(account), ...monitors]);
   }

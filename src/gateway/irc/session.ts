@@ -16,22 +16,27 @@ import { User } from './user.ts';
 export const pingAfterMs = 90_000;
 export const pingTimeoutMs = 60_000;
 
+interface SessionListener {
+  entered(user: User): void;
+  /** The connection is closed and its login has ended. */
+  ended(): void;
+}
+
 /** Runs the lines of one IRC connection, one at a time. */
 export class IrcSession implements LineSession {
   readonly #client: Client;
   readonly #pacer: LinePacer;
-  readonly #onEnded: () => void;
+  readonly #listener: SessionListener;
   #user: User | null = null;
   #running = Promise.resolve();
   #heardMs = 0;
   #silence: Timer | null = null;
   #logout: Promise<void> | null = null;
 
-  /** `onEnded`: the connection is closed and its login has ended. */
-  constructor(network: Network, connection: LineConnection, onEnded: () => void) {
+  constructor(network: Network, connection: LineConnection, listener: SessionListener) {
     this.#client = new Client(network, connection);
     this.#pacer = new LinePacer(network.clock, network.linesPerSecond, network.floods);
-    this.#onEnded = onEnded;
+    this.#listener = listener;
   }
 
   /** Null before 001. */
@@ -73,7 +78,7 @@ export class IrcSession implements LineSession {
     this.#client.isClosed = true;
     this.#silence?.cancel();
     this.#user?.stop();
-    void this.ended().then(this.#onEnded);
+    void this.ended().then(() => this.#listener.ended());
   }
 
   /** For a closed connection. Waits for the running command, which may still log in. */
@@ -135,10 +140,15 @@ export class IrcSession implements LineSession {
   /** Sends 001 once the handshake is complete. */
   async #welcome(handshake: Handshake): Promise<void> {
     const client = this.#client;
-    const { view, directory } = client.network;
     const { nick, names, isNegotiating } = handshake;
     if (nick === undefined || names === undefined || isNegotiating === true) return;
     await completeLogin(client, handshake, nick);
+    await client.network.budgets.logins.run(this, () => this.#enter(names));
+  }
+
+  async #enter(names: NonNullable<Handshake['names']>): Promise<void> {
+    const client = this.#client;
+    const { view, directory } = client.network;
     if (client.login === null || client.isClosed) return;
     const account = view.accountById(client.login.requests.context.identity?.account ?? 0);
     if (account === undefined) return client.disconnect('The account was deleted');
@@ -147,6 +157,7 @@ export class IrcSession implements LineSession {
     directory.notes.update(account.id, names);
     const user = new User(client, account, client.login);
     this.#user = user;
+    this.#listener.entered(user);
     this.#watchSilence();
     await user.start(greetingLines(user));
   }

@@ -58,6 +58,12 @@ export class UserNotes {
     return this.#states.get(account)?.state ?? { ...blank, account };
   }
 
+  invisible(): readonly AccountId[] {
+    const accounts: AccountId[] = [];
+    for (const { state } of this.#states.values()) if (state.isInvisible) accounts.push(state.account);
+    return accounts;
+  }
+
   update(account: AccountId, change: Partial<Omit<UserState, 'account' | 'changedMs'>>): void {
     const known = this.of(account);
     const changedMs = Math.max(this.#clock.wallMs(), known.changedMs + 1);
@@ -70,7 +76,7 @@ export class UserNotes {
 
   /** Sends the states of this node's users again. */
   repeat(): void {
-    const states = Array.from(new Set(this.#localAccounts()), (account) => this.of(account));
+    const states = Array.from(this.#localAccounts(), (account) => this.of(account));
     for (let from = 0; from < states.length; from += noteStates) {
       this.#publish({ states: states.slice(from, from + noteStates) });
     }

@@ -1,4 +1,3 @@
-import { foldName } from '../../chat/names/names.ts';
 import type { Account, ConversationId } from '../../chat/vocabulary/types.ts';
 import type { Hints } from '../../delivery/outbox.ts';
 import { nameOf } from '../../delivery/present-form.ts';
@@ -101,10 +100,6 @@ export class User {
     // Groups may have changed before the subscription began.
     await this.channels.reconcileAll();
     await this.feed.replayed();
-  }
-
-  monitors(name: string): boolean {
-    return this.monitored.size > 0 && this.monitored.has(foldName(name));
   }
 
   /** Idempotent. */

@@ -1,6 +1,7 @@
 /** Texts of messages: formatting codes and CTCP on the way in, line limits on the way out. */
 import { escapeLine } from '../escape.ts';
 
+const nonAscii = /[\u0080-\uffff]/;
 const colour = '\\x03(?:\\d{1,2}(?:,\\d{1,2})?)?';
 const hexColour = '\\x04(?:[0-9a-f]{6}(?:,[0-9a-f]{6})?)?';
 /** Bold, reset, monospace, reverse, italics, strikethrough, underline. */
@@ -47,7 +48,7 @@ export function splitText(text: string, maxBytes: number): readonly TextPart[] {
 /** The longest start that fits, in whole code points. */
 export function truncate(text: string, maxBytes: number): string {
   // A UTF-16 unit takes at most three bytes.
-  if (3 * text.length <= maxBytes) return text;
+  if (3 * text.length <= maxBytes || (text.length <= maxBytes && !nonAscii.test(text))) return text;
   let bytes = 0;
   let end = 0;
   for (const char of text) {
@@ -60,6 +61,7 @@ export function truncate(text: string, maxBytes: number): string {
 
 /** In UTF-8. */
 export function byteLength(text: string): number {
+  if (!nonAscii.test(text)) return text.length;
   let bytes = 0;
   for (const char of text) bytes += bytesOf(char);
   return bytes;

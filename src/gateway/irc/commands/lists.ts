@@ -2,7 +2,7 @@
 import { isGroupAddress } from '../../../base/addresses.ts';
 import { isGlob, matchesGlob } from '../../../chat/names/glob.ts';
 import { foldName } from '../../../chat/names/names.ts';
-import type { Account } from '../../../chat/vocabulary/types.ts';
+import type { Account, NamedAccount } from '../../../chat/vocabulary/types.ts';
 import type { GroupView } from '../../../chat/vocabulary/view.ts';
 import { type Outgoing, wordsOf } from '../../../protocol/irc/message.ts';
 import { type Channel, channelOf, membersOf, namesLines, prefixOf } from '../channel-lines.ts';
@@ -19,11 +19,7 @@ export const listCommands: Commands = {
     usage: '<#group>',
     help: 'Lists the members of a group, or who is online in the lobby.',
     readsState: true,
-    async run(user, { params: [target = '*'] }) {
-      const channel = findChannel(user, target);
-      if (channel === undefined) user.output.replyNumeric('endOfNames', [target]);
-      else await user.output.replyAll(namesLines(user.network, user.output, channel));
-    },
+    run: (user, { params: [target = '*'] }) => user.output.replyAll(memberLines(user, target)),
   },
   LIST: {
     usage: '[<mask> | !<mask> | ><members> | <<members>][,…]',
@@ -41,11 +37,17 @@ export const listCommands: Commands = {
   },
 };
 
-export function sharedGroups({ network, account }: User, other: Account): readonly GroupView[] {
+export function sharedGroups({ network, account }: User, other: NamedAccount): readonly GroupView[] {
   return network.view
     .conversationsOf(other.id)
     .filter((conversation) => conversation.kind === 'group')
     .filter((group) => group.includes(account.id));
+}
+
+function* memberLines(user: User, target: string): Generator<Outgoing> {
+  const channel = findChannel(user, target);
+  if (channel === undefined) yield user.output.numeric('endOfNames', [target]);
+  else yield* namesLines(user.network, user.output, channel);
 }
 
 function* groupLines(user: User, conditions: readonly string[]): Generator<Outgoing> {
@@ -88,12 +90,12 @@ function* whoLines(user: User, mask: string, options: string): Generator<Outgoin
 }
 
 /** A nick finds any account; a mask finds those who are online and visible. */
-function matchPeople(user: User, mask: string): readonly Account[] {
+function matchPeople(user: User, mask: string): readonly NamedAccount[] {
   const { directory } = user.network;
   if (isGroupAddress(mask)) return [];
   if (!isGlob(mask)) return [directory.find(mask)].filter((account) => account !== undefined);
   const pattern = foldName(mask);
-  const isVisible = (account: Account): boolean =>
+  const isVisible = (account: NamedAccount): boolean =>
     !directory.notes.of(account.id).isInvisible ||
     account.id === user.account.id ||
     sharedGroups(user, account).length > 0;
