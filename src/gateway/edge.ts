@@ -35,6 +35,7 @@ import { crowdConnections } from './native/load-notice.ts';
 import type { ClusterFacts, NativeDependencies } from './native/native-dependencies.ts';
 import { NativeSession } from './native/native-session.ts';
 import type { NativeSocket } from './native/native-socket.ts';
+import { SharedEvents } from './native/shared-events.ts';
 import { Utilization } from './native/utilization.ts';
 import type { SearchPort } from './reads/message-search.ts';
 import type { HookServiceOptions } from './requests/hook-service.ts';
@@ -243,6 +244,7 @@ export class Edge {
       turn,
       flushes: new FlushQueue(turn),
       packer: new FramePacker(),
+      sharedEvents: new SharedEvents(this.delivery.hub),
     };
   }
 

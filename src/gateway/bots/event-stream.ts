@@ -63,7 +63,10 @@ export class EventStream implements Sink, EventWriter {
       ...whose,
       ...(token === null ? {} : { token }),
       sink: this,
-      hints: new EventHints(ports.delivery.view, { write: (event) => this.#send(event) }),
+      hints: new EventHints(ports.delivery.view, {
+        write: (event) => this.#send(event),
+        writeShared: (_key, build) => this.#send(build()),
+      }),
       ended: () => this.close('SESSION_ENDED'),
     });
     this.#watch = new NativeWatch(this, ports.delivery.watchers);

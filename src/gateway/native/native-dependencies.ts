@@ -6,6 +6,7 @@ import type { Counters } from '../connections/counters.ts';
 import type { Delivery } from '../connections/subscription.ts';
 import type { Service } from '../requests/service.ts';
 import type { FrameWriterPorts } from './frame-writer.ts';
+import type { SharedEvents } from './shared-events.ts';
 
 export type ClusterFacts = Pick<Welcome, 'leader' | 'nodes'>;
 
@@ -13,6 +14,7 @@ export type ClusterFacts = Pick<Welcome, 'leader' | 'nodes'>;
 export interface NativeDependencies extends FrameWriterPorts {
   readonly service: Service;
   readonly delivery: Delivery;
+  readonly sharedEvents: SharedEvents;
   readonly view: ChatView;
   readonly counters: Counters;
   readonly logger: Logger;

@@ -10,6 +10,7 @@ import type { PlainMessage } from '../../protocol/compact-frames.ts';
 import type { Correlation, NativeEvent, NativeReply } from '../../protocol/native.ts';
 import { deletedAccountName, type Reply } from '../../protocol/requests.ts';
 import { changeNoticeOf, entryOf, noticeOf } from '../reads/entries.ts';
+import type { EventKey } from './shared-events.ts';
 
 export type ClosingCode = Extract<NativeEvent, { ev: 'closing' }>['code'];
 
@@ -53,12 +54,18 @@ function advancedEvents(
   return events;
 }
 
+interface EventOutput {
+  write(event: NativeEvent): void;
+  /** For an event that is the same for many connections. */
+  writeShared(key: EventKey, build: () => NativeEvent): void;
+}
+
 /** Converts what delivery reports beside messages to events. */
 export class EventHints implements Hints {
   readonly #view: Pick<ChatView, 'accountById' | 'profiles'>;
-  readonly #output: { write(event: NativeEvent): void };
+  readonly #output: EventOutput;
 
-  constructor(view: Pick<ChatView, 'accountById' | 'profiles'>, output: { write(event: NativeEvent): void }) {
+  constructor(view: Pick<ChatView, 'accountById' | 'profiles'>, output: EventOutput) {
     this.#view = view;
     this.#output = output;
   }
@@ -68,11 +75,13 @@ export class EventHints implements Hints {
   }
 
   group(event: GroupEvent): void {
-    this.#output.write({ ev: 'group', ...noticeOf(event) });
+    this.#output.writeShared(event, () => ({ ev: 'group', ...noticeOf(event) }));
   }
 
   changed(change: StateChange): void {
-    this.#output.write({ ev: 'changed', ...changeNoticeOf(this.#view, change) });
+    const build = (): NativeEvent => ({ ev: 'changed', ...changeNoticeOf(this.#view, change) });
+    if (change.what === 'person' || 'by' in change) this.#output.writeShared(change, build);
+    else this.#output.write(build());
   }
 }
 

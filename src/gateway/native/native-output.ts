@@ -2,7 +2,7 @@ import type { ErrorCode } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { AmendmentPush, Push, Sink } from '../../delivery/ports.ts';
 import type { Part } from '../../protocol/compact-frames.ts';
-import type { Correlation, NativeFrame } from '../../protocol/native.ts';
+import type { Correlation, NativeEvent, NativeFrame } from '../../protocol/native.ts';
 import { encodeNative } from '../../protocol/native-codec.ts';
 import type { Reply } from '../../protocol/requests.ts';
 import { listedPersonOf } from '../reads/entries.ts';
@@ -11,6 +11,7 @@ import { LoadNotice } from './load-notice.ts';
 import type { NativeDependencies } from './native-dependencies.ts';
 import { causeOf, encodeAmendment, encodeMessage, plainMessageOf, replyFor } from './native-frames.ts';
 import { ReaderProgress } from './reader-progress.ts';
+import type { EventKey } from './shared-events.ts';
 
 /** Estimate for a message in a compact frame, without its text. */
 const plainMessageBytes = 64;
@@ -43,6 +44,10 @@ export class NativeOutput implements Sink {
 
   write(frame: NativeFrame): void {
     for (const part of encodeNative(frame)) this.#writer.write(part);
+  }
+
+  writeShared(key: EventKey, build: () => NativeEvent): void {
+    this.#writer.write(this.#dependencies.sharedEvents.textOf(key, build));
   }
 
   answer(frame: NativeFrame): void {
@@ -105,8 +110,12 @@ export class NativeOutput implements Sink {
         ? conversation.memberCount > limits.contactMembers
         : conversation?.kind === 'lobby';
     const author = isLarge ? view.accountById(message.from) : undefined;
-    if (author !== undefined)
-      this.write({ ev: 'changed', what: 'person', person: listedPersonOf(view, author) });
+    if (author === undefined) return;
+    this.writeShared(author.id, () => ({
+      ev: 'changed',
+      what: 'person',
+      person: listedPersonOf(view, author),
+    }));
   }
 
   #pushPart(part: Part, bytes: number): number {

@@ -86,6 +86,8 @@ t.test('people: who watches contacts gets the author before a message of a large
     await bob.change({ op: 'add-member', group: 'team', user: `member${members}` });
   }
   t.equal(await eventsOf('#team'), 'Bert,message');
+  await bob.change({ op: 'set-profile', displayName: 'Bertie' });
+  t.equal(await eventsOf('#team'), 'Bertie,message');
   await ann.query({ op: 'watch', contacts: true, on: false });
   t.equal(await eventsOf('#lobby'), 'message');
 });
