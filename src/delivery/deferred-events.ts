@@ -1,7 +1,7 @@
 /**
  * Defers events that concern a whole crowd, so that other messages do not wait behind thousands of writes. A reader gets them before its next
- * other message, or in a round through all readers. The round is fast for messages, and slow for reactions and changes of people, of which
- * only the newest about each subject is sent.
+ * other message, or in a round through all readers. The round is fast for messages, edits and deletions, and slow for reactions and changes of
+ * people, of which only the newest about each subject is sent.
  */
 import type { Clock, Timer } from '../base/clock.ts';
 import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
@@ -13,7 +13,11 @@ import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts'
 /** Minimum number of readers on the node, and of members in the conversation. `notices`: reactions and changes of people. */
 export const crowdReaders = { notices: 512, messages: 2_048 };
 /** Further events are not deferred. */
-export const maxDeferredEvents = 256;
+export const maxDeferredEvents = { all: 2_048, urgent: 256 };
+/** With more events the round is fast, so that it makes room before the limit is reached. */
+export const maxSlowEvents = 256;
+/** A loop over readers ends its turn when `handed` has grown by this much. */
+export const handedPerTurn = 8_192;
 /** A step of a round ends after so many readers that got an event, or so many in all. A slow round pauses between steps. */
 const roundStep = { served: 32, visited: 256, pauseMs: 32 };
 
@@ -25,7 +29,7 @@ export interface DeferredReader {
 }
 
 interface DeferredEvent {
-  /** Null for a message. */
+  /** Null for an urgent event, which nothing supersedes. */
   readonly subject: string | null;
   /** A later event has the same subject. */
   isSuperseded: boolean;
@@ -40,6 +44,8 @@ export class DeferredEvents {
   /** In log order. Events are numbered from 0; `#first` is the number of the first one here. */
   readonly #events: DeferredEvent[] = [];
   #first = 0;
+  #urgent = 0;
+  #handed = 0;
   /** Reader → number of the next event for it. */
   readonly #readers = new Map<DeferredReader, number>();
   #pause: Timer | null = null;
@@ -54,6 +60,11 @@ export class DeferredEvents {
     return this.#first + this.#events.length;
   }
 
+  /** Counts the work of `deliverTo`, in events. */
+  get handed(): number {
+    return this.#handed;
+  }
+
   subscribe(reader: DeferredReader): void {
     this.#readers.set(reader, this.#end);
   }
@@ -64,9 +75,10 @@ export class DeferredEvents {
 
   /** Call it in log order. Returns the account that caused the event, or null if the event is not deferred. */
   defer(event: ChatEvent): AccountId | null {
-    if (this.#readers.size < crowdReaders.notices || this.#events.length >= maxDeferredEvents) return null;
+    if (this.#readers.size < crowdReaders.notices || this.#events.length >= maxDeferredEvents.all)
+      return null;
     if (event.kind === 'message') return this.#deferMessage(event);
-    if (event.kind === 'amended') return this.#deferReaction(event);
+    if (event.kind === 'amended') return this.#deferAmendment(event);
     if (event.kind !== 'changed' || event.change.what !== 'person') return null;
     const { change } = event;
     this.#add({
@@ -85,6 +97,7 @@ export class DeferredEvents {
     const next = this.#readers.get(reader) ?? this.#end;
     if (next === this.#end) return false;
     this.#readers.set(reader, this.#end);
+    this.#handed += this.#end - next;
     const due = this.#events.slice(next - this.#first).filter((event) => event.concerns(reader.account));
     for (const event of due) event.deliver(reader, event.isSuperseded);
     return due.length > 0;
@@ -98,7 +111,7 @@ export class DeferredEvents {
 
   #deferMessage(event: MessageEvent): AccountId | null {
     const { conversation: id, sequence, from } = event.message;
-    if (!this.#isCrowded(id, crowdReaders.messages)) return null;
+    if (!this.#takesUrgent(id)) return null;
     const push = messagePushOf(this.#view, event);
     this.#add({
       subject: null,
@@ -111,18 +124,23 @@ export class DeferredEvents {
     return from;
   }
 
-  #deferReaction(event: AmendmentEvent): AccountId | null {
+  #deferAmendment(event: AmendmentEvent): AccountId | null {
     const { conversation: id, sequence, change, by } = event.amendment;
-    if (change.kind !== 'reaction' || !this.#isCrowded(id, crowdReaders.notices)) return null;
+    const isReaction = change.kind === 'reaction';
+    if (!(isReaction ? this.#isCrowded(id, crowdReaders.notices) : this.#takesUrgent(id))) return null;
     const push = livePushOf(this.#view, event);
     if (push === null) return null;
     const superseded = { ...push, isSuperseded: true } as const;
     this.#add({
-      subject: `${id} ${sequence}`,
+      subject: isReaction ? `${id} ${sequence}` : null,
       concerns: (account) => this.#view.conversation(id)?.includes(account) === true,
       deliver: (reader, isSuperseded) => reader.amended(isSuperseded ? superseded : push),
     });
     return by;
+  }
+
+  #takesUrgent(id: ConversationId): boolean {
+    return this.#urgent < maxDeferredEvents.urgent && this.#isCrowded(id, crowdReaders.messages);
   }
 
   #isCrowded(id: ConversationId, least: number): boolean {
@@ -134,8 +152,8 @@ export class DeferredEvents {
   }
 
   #add(event: Omit<DeferredEvent, 'isSuperseded'>): void {
-    if (event.subject !== null)
-      for (const earlier of this.#events) earlier.isSuperseded ||= earlier.subject === event.subject;
+    if (event.subject === null) this.#urgent += 1;
+    else for (const earlier of this.#events) earlier.isSuperseded ||= earlier.subject === event.subject;
     // A round runs whenever there are events.
     if (this.#events.push({ ...event, isSuperseded: false }) === 1) this.#beginRound();
   }
@@ -147,11 +165,12 @@ export class DeferredEvents {
   /** The round brings all readers to the event numbered `end`, or further. */
   #scheduleStep(readers: Iterator<DeferredReader>, end: number): void {
     const step = (): void => this.#step(readers, end);
-    if (this.#events.some(({ subject }) => subject === null)) this.#turn(step);
+    if (this.#urgent > 0 || this.#events.length > maxSlowEvents) this.#turn(step);
     else this.#pause = this.#clock.after(roundStep.pauseMs, step);
   }
 
   #step(readers: Iterator<DeferredReader>, end: number): void {
+    const mostHanded = this.#handed + handedPerTurn;
     for (let served = 0, visited = 0; served < roundStep.served && visited < roundStep.visited; visited++) {
       const next = readers.next();
       if (next.done) {
@@ -159,12 +178,14 @@ export class DeferredEvents {
         return;
       }
       if (this.deliverTo(next.value)) served++;
+      if (this.#handed >= mostHanded) break;
     }
     this.#scheduleStep(readers, end);
   }
 
   #endRound(end: number): void {
-    this.#events.splice(0, end - this.#first);
+    const delivered = this.#events.splice(0, end - this.#first);
+    this.#urgent -= delivered.filter(({ subject }) => subject === null).length;
     this.#first = end;
     if (this.#events.length > 0) this.#beginRound();
   }

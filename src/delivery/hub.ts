@@ -16,7 +16,7 @@ import type {
   SessionId,
 } from '../chat/vocabulary/types.ts';
 import { Audience } from './audience.ts';
-import { DeferredEvents } from './deferred-events.ts';
+import { DeferredEvents, handedPerTurn } from './deferred-events.ts';
 import { addTo, type Lists, register, removeFrom } from './listener-lists.ts';
 import { MemberSelection } from './member-selection.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
@@ -361,19 +361,22 @@ export class Hub {
     this.#deliverSlice(this.#audience.readersOf(last.message), deliver, 0);
   }
 
-  #deliverSlice(readers: readonly Subscriber[], deliver: Action, from: number): void {
+  /** Returns whether this slice was the last. */
+  #deliverSlice(readers: readonly Subscriber[], deliver: Action, from: number): boolean {
     const to = Math.min(readers.length, from + sliceReaders);
-    for (let at = from; at < to; at++) {
+    const mostHanded = this.#deferred.handed + handedPerTurn;
+    let at = from;
+    for (; at < to && this.#deferred.handed < mostHanded; at++) {
       const reader = readers[at];
       // Subscribers may have left in the meantime.
       if (reader !== undefined && this.#subscribers.has(reader)) deliver(reader);
     }
-    if (to === readers.length) return;
+    if (at === readers.length) return true;
     this.#slicing = true;
     this.#turn(() => {
-      this.#deliverSlice(readers, deliver, to);
-      if (to + sliceReaders >= readers.length) this.#drain();
+      if (this.#deliverSlice(readers, deliver, at)) this.#drain();
     });
+    return false;
   }
 }
 

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { crowdReaders, maxDeferredEvents } from '../../src/delivery/deferred-events.ts';
+import { crowdReaders, maxDeferredEvents, maxSlowEvents } from '../../src/delivery/deferred-events.ts';
 import { Outbox } from '../../src/delivery/outbox.ts';
 import type { AmendmentPush } from '../../src/delivery/ports.ts';
 import { textOf, textTo } from '../chat/support/world.ts';
@@ -111,21 +111,47 @@ t.test('deferred events: nothing waits without a crowd, or in a small conversati
   }
 });
 
+t.test('deferred events: a burst delays no message, and makes the round fast', async (t) => {
+  const { world, ann, react, listen, readers } = await announced(crowdReaders.notices);
+  const last = listen(world.engine.machine.accountByName('absent0')?.id ?? 0);
+  await world.clock.advance(1);
+  for (let at = 0; at <= 2 * maxSlowEvents; at++) react('a', at % 2 === 0);
+  world.append(ann, textTo('cleo', 'direct'));
+  world.apply();
+  t.same([readers.cleo, last], [['a', 'direct'], []]);
+  await world.clock.advance(fastRoundMs);
+  t.same(last, ['a']);
+});
+
+t.test('deferred events: those above the limit come in order, and later ones wait again', async (t) => {
+  const { world, ann, react, settled, readers } = await announced(crowdReaders.notices);
+  for (let at = 0; at < maxDeferredEvents.all; at++) react('a', at % 2 === 0);
+  react('b');
+  world.append(ann, textTo('cleo', 'direct'));
+  world.apply();
+  t.same(readers.cleo, []);
+  await world.clock.advance(2 * roundMs);
+  t.same(readers.cleo.splice(0), ['b', 'direct']);
+  t.equal(readers.irc.length, maxDeferredEvents.all + 2);
+  react('c');
+  await settled();
+  t.same(readers.cleo, []);
+});
+
 t.test(
-  'deferred events: above their limit they are delivered at once, until a round has ended',
+  'deferred events: an edit for a whole crowd delays no message, and nothing supersedes it',
   async (t) => {
-    const { world, react, settled, readers } = await announced(crowdReaders.notices);
-    for (let at = 0; at < maxDeferredEvents; at++) react('a', at % 2 === 0);
-    await settled();
-    t.same(readers.cleo, []);
-    react('b');
-    await settled();
-    t.same(readers.cleo.splice(0), ['', 'b']);
-    t.equal(readers.irc.length, maxDeferredEvents + 1);
-    await world.clock.advance(2 * roundMs);
-    react('c');
-    await settled();
-    t.same(readers.cleo, []);
+    const { world, ann, message, react, listen, readers } = await announced(crowdReaders.messages);
+    await world.clock.advance(fastRoundMs);
+    const last = listen(world.engine.machine.accountByName('absent0')?.id ?? 0);
+    await world.clock.advance(1);
+    world.append(ann, { kind: 'edit-message', message, text: 'corrected' });
+    react('a');
+    world.append(ann, textTo('cleo', 'direct'));
+    world.apply();
+    t.same([readers.cleo, last], [['edit', 'a', 'direct'], []]);
+    await world.clock.advance(fastRoundMs);
+    t.same(last, ['edit', 'a']);
   },
 );
 
