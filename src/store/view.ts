@@ -1,5 +1,6 @@
 /** All reads of the database. They use neither `get` nor a lasting snapshot, because of the bug of LevelDB that the README describes. */
 import type { AbstractIterator, AbstractSnapshot } from 'abstract-level';
+import { CodedError } from '../base/errors.ts';
 import { KIB } from '../base/limits.ts';
 import type { Database } from './database.ts';
 
@@ -93,7 +94,7 @@ export class Cursor {
   }
 
   async #read(entries: number): Promise<readonly Entry[]> {
-    if (this.#isClosed) throw new Error('The view is closed.');
+    if (this.#isClosed) throw new CodedError('UNAVAILABLE', 'The view of the state is closed.');
     const page = entries > 0 ? await this.#iterator.nextv(entries) : [];
     this.#remaining -= page.length;
     if (page.length > 0) this.#lastPage = page;

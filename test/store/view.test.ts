@@ -30,7 +30,7 @@ t.test('view: a limit holds across pages, and a closed view refuses to read', as
   const view = openView(database, { all });
   await view.all.pages().next();
   const closed = view.close();
-  await t.rejects(view.all.first(), /closed/);
+  await t.rejects(view.all.first(), { code: 'UNAVAILABLE' }, 'other errors count as damage');
   await closed;
 });
 
