@@ -3,16 +3,18 @@
  * replicated with a short delay; the next leader resumes there, so messages may be repeated, with the same id, but are never skipped.
  */
 
+import { setMaxListeners } from 'node:events';
 import type { Timer } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/prng.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import type { HookId, HookProgress, HookView } from '../../chat/vocabulary/hook-types.ts';
-import type { ChatEvent, ConversationId } from '../../chat/vocabulary/types.ts';
+import type { ChatEvent } from '../../chat/vocabulary/types.ts';
 import { Coalescer } from '../../delivery/coalescer.ts';
 import { faultOf, type OutboundAnswer } from '../http/outbound-caller.ts';
 import { HookDelivery, type HookDeliveryOptions } from './hook-delivery.ts';
+import { concurrency, HookQueue } from './hook-queue.ts';
 
 export interface HookRunnerOptions extends HookDeliveryOptions {
   readonly random: Random;
@@ -30,8 +32,6 @@ interface LocalProgress extends Omit<HookProgress, 'hook'> {
 
 const progressMs = 1_000;
 const scanMs = 1_000;
-/** Webhooks served concurrently. */
-const concurrency = 8;
 const firstRetryMs = 1_000;
 const maxRetryMs = 300_000;
 /** Upper limit for a receiver's `Retry-After`. */
@@ -45,8 +45,7 @@ export class HookRunner {
   readonly #delivery: HookDelivery;
   readonly #progress: Coalescer<HookProgress>;
   readonly #locals = new Map<HookId, LocalProgress>();
-  readonly #waiting = new Set<HookId>();
-  readonly #running = new Set<HookId>();
+  readonly #queue = new HookQueue();
   #term: AbortController | null = null;
   /** The progress of earlier leaders is applied here. */
   #isCaughtUp = false;
@@ -72,6 +71,8 @@ export class HookRunner {
     if (isLeader === (this.#term !== null)) return;
     if (isLeader) {
       this.#term = new AbortController();
+      // Requests that are closing still listen.
+      setMaxListeners(2 * concurrency.all, this.#term.signal);
       void this.#begin(this.#term);
     } else {
       this.#end();
@@ -80,7 +81,8 @@ export class HookRunner {
 
   applied(events: readonly ChatEvent[]): void {
     if (this.#term === null) return;
-    for (const event of events) if (event.kind === 'message') this.#touch(event.message.conversation);
+    for (const event of events)
+      if (event.kind === 'message') this.#enqueue(this.#options.view.hooksIn(event.message.conversation));
     this.#work();
   }
 
@@ -121,7 +123,7 @@ export class HookRunner {
     this.#isCaughtUp = false;
     this.#scan?.cancel();
     this.#scan = null;
-    this.#waiting.clear();
+    this.#queue.clear();
     this.#locals.clear();
   }
 
@@ -130,28 +132,27 @@ export class HookRunner {
     if (term.signal.aborted) return;
     const { view, clock } = this.#options;
     for (const id of this.#locals.keys()) if (view.hook(id) === undefined) this.#locals.delete(id);
-    for (const { id, direction } of view.hooks()) if (direction === 'out') this.#waiting.add(id);
+    this.#enqueue(view.hooks());
     this.#scan = clock.after(scanMs, () => this.#scanAll(term), scanMs / 2);
     this.#work();
   }
 
-  #touch(conversation: ConversationId): void {
-    for (const { id, direction } of this.#options.view.hooksIn(conversation)) {
-      if (direction === 'out') this.#waiting.add(id);
-    }
+  #enqueue(hooks: Iterable<HookView>): void {
+    for (const hook of hooks) if (hook.direction === 'out' && this.#isDue(hook.id)) this.#queue.add(hook);
   }
 
   #work(): void {
     const term = this.#term;
     if (term === null || !this.#isCaughtUp) return;
-    for (const id of this.#waiting) {
-      if (this.#running.size >= concurrency) return;
-      if (this.#running.has(id)) continue;
-      this.#waiting.delete(id);
-      if (!this.#isDue(id)) continue;
-      this.#running.add(id);
+    for (;;) {
+      const id = this.#queue.take();
+      if (id === undefined) return;
+      if (!this.#isDue(id)) {
+        this.#queue.finish(id);
+        continue;
+      }
       void this.#serve(id, term).finally(() => {
-        this.#running.delete(id);
+        this.#queue.finish(id);
         this.#work();
       });
     }
@@ -181,7 +182,7 @@ export class HookRunner {
       else if (outcome.kind === 'done')
         this.#keep(id, { cursor: next, failures: 0, fault: '', suspended: false, dueMs: 0 });
       else await this.#insist({ ...outcome, kind: 'answer-hook', hook: id, sequence: next }, term);
-      this.#waiting.add(id);
+      this.#enqueue([hook]);
     } catch (error) {
       logger.error({ hook: id, cause: String(error) }, 'a webhook could not be served');
     }

@@ -268,3 +268,17 @@ t.test('runner: after a restore, new messages do not reuse the ids of lost ones'
   t.not(lost[1], restored[1]);
   t.same(await sent('older members', 1_000, 2), ['c-3-1', 'c-3-2'], 'the ids of the released version');
 });
+
+t.test('runner: a receiver that hangs with many webhooks does not delay another', async (t) => {
+  const { clock, world, runner, attempts, answers, say } = startRunner(limits.hooksPerConversation - 1);
+  const ann = world.machine.accountByName('ann')?.id ?? null;
+  world.raw({ kind: 'create-hook', to: 'bob', name: 'other', url: 'https://other.example/' }, ann);
+  const other = world.index;
+  answers.of = ({ hook }) =>
+    hook === other ? { kind: 'answered', status: 200 } : new Promise(() => undefined);
+  runner.setLeading(true);
+  for (const text of ['one', 'two']) say(text);
+  await clock.advance(100);
+  t.equal(attempts.filter(({ hook }) => hook === other).length, 2);
+  t.equal(attempts.length, 2 + 8);
+});
