@@ -18,6 +18,8 @@ import { onlyKey, openView, readKeys, scan } from './view.ts';
 /** At most 1 MiB/s, so that other work is not disturbed; 1 TiB takes twelve days. */
 const STEP_BYTES = 256 * KIB;
 const STEP_MS = 250;
+/** After a step that has read little: most conversations are short, and most chunks hold one message. */
+const MIN_PAUSE_MS = 25;
 const STEP_VALUES = 64;
 /** Pause after a step, as a multiple of its duration: the scrub slows down on a busy node. */
 const PAUSE_FACTOR = 50;
@@ -33,6 +35,11 @@ type ScrubPosition =
   | { readonly kind: 'between'; readonly after: string }
   | { readonly kind: 'stream'; readonly stream: string; readonly reached: StreamHead }
   | { readonly kind: 'done' };
+
+interface Step {
+  readonly position: ScrubPosition;
+  readonly bytes: number;
+}
 
 const firstPosition: ScrubPosition = { kind: 'rows', after: ROW_RANGE.gte };
 
@@ -80,8 +87,11 @@ export class Scrub {
     if (generation !== this.#generation) this.#position = firstPosition;
     this.#generation = generation;
     const release = generation.hold();
+    let paceMs = 0;
     try {
-      this.#position = await advance(generation, this.#position);
+      const { position, bytes } = await advance(generation, this.#position);
+      this.#position = position;
+      paceMs = (STEP_MS * bytes) / STEP_BYTES;
     } catch (error) {
       this.#position = { kind: 'done' };
       this.#options.onError(error);
@@ -89,29 +99,29 @@ export class Scrub {
       release();
     }
     const restMs = Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (clock.monotonicMs() - startMs));
-    if (this.#position.kind !== 'done') return this.#later(Math.max(STEP_MS, restMs));
+    if (this.#position.kind !== 'done') return this.#later(Math.max(MIN_PAUSE_MS, paceMs, restMs));
     this.passes++;
     this.#position = firstPosition;
     this.#later(PASS_INTERVAL_MS);
   }
 }
 
-async function advance(generation: Generation, position: ScrubPosition): Promise<ScrubPosition> {
+async function advance(generation: Generation, position: ScrubPosition): Promise<Step> {
   switch (position.kind) {
     case 'rows':
       return await readRows(generation, position.after);
     case 'between':
-      return await findStream(generation, position.after);
+      return { position: await findStream(generation, position.after), bytes: 0 };
     case 'stream':
       return await readChunks(generation, position.stream, position.reached);
     case 'done':
-      return position;
+      return { position, bytes: 0 };
     default:
       return position satisfies never;
   }
 }
 
-async function readRows({ database }: Generation, after: string): Promise<ScrubPosition> {
+async function readRows({ database }: Generation, after: string): Promise<Step> {
   let bytes = 0;
   let last = after;
   const range = { gt: after, lt: ROW_RANGE.lt, limit: 16 * STEP_VALUES };
@@ -121,7 +131,8 @@ async function readRows({ database }: Generation, after: string): Promise<ScrubP
     bytes += value.length;
     if (bytes >= STEP_BYTES) break;
   }
-  return last === after ? { kind: 'between', after: STREAM_HEAD_RANGE.gte } : { kind: 'rows', after: last };
+  if (last === after) return { position: { kind: 'between', after: STREAM_HEAD_RANGE.gte }, bytes };
+  return { position: { kind: 'rows', after: last }, bytes };
 }
 
 async function findStream({ database }: Generation, after: string): Promise<ScrubPosition> {
@@ -130,12 +141,9 @@ async function findStream({ database }: Generation, after: string): Promise<Scru
   return { kind: 'stream', stream: withoutPrefix(key), reached: emptyStream };
 }
 
-async function readChunks(
-  { database }: Generation,
-  stream: string,
-  from: StreamHead,
-): Promise<ScrubPosition> {
+async function readChunks({ database }: Generation, stream: string, from: StreamHead): Promise<Step> {
   const headKey = streamHeadKey(stream);
+  const next = { kind: 'between', after: headKey } as const;
   const view = openView(database, {
     head: onlyKey(headKey),
     dropMarker: onlyKey(dropKey(stream)),
@@ -144,7 +152,7 @@ async function readChunks(
   try {
     const stored = await view.head.first();
     const marker = await view.dropMarker.first();
-    if (stored === undefined || marker !== undefined) return { kind: 'between', after: headKey };
+    if (stored === undefined || marker !== undefined) return { position: next, bytes: 0 };
     const head = decodeStreamHead(unwrapValue(...stored));
     // The stream may have been trimmed since the last step.
     let reached = from.last + 1 < head.first ? headBeforeFirst(head) : from;
@@ -155,9 +163,9 @@ async function readChunks(
       if (bytes >= STEP_BYTES) break;
     }
     if (reached.last < head.last && reached.last > from.last && bytes > 0)
-      return { kind: 'stream', stream, reached };
+      return { position: { kind: 'stream', stream, reached }, bytes };
     checkEnd(stream, reached, head);
-    return { kind: 'between', after: headKey };
+    return { position: next, bytes };
   } finally {
     await view.close();
   }

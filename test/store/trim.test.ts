@@ -228,10 +228,10 @@ function conformance(kind: BackendKind): void {
             await delay(1);
             continue;
           }
-          await backend.clock.advance(250);
-          passedMs += 250;
+          await backend.clock.advance(25);
+          passedMs += 25;
           // Trims the records that the scrub is about to read.
-          if (passedMs < 30_000 || passedMs > 31_000 || breaks) continue;
+          if (passedMs < 30_000 || passedMs > 30_100 || breaks) continue;
           trimmed += 30;
           store.stage(mark(201 + trimmed), trim(trimmed));
           await store.flush();
