@@ -88,7 +88,8 @@ export class Acknowledger {
     );
     for (const [conversation, sequence] of this.#readMarks)
       addMark(this.#unconfirmed, conversation, sequence);
-    this.#readMarks.clear();
+    // `clear` allocates a new table, in the old generation.
+    if (this.#readMarks.size > 0) this.#readMarks.clear();
     this.#hasPromptMark = false;
     const index = this.#options.handledIndex();
     if (index > this.#sentIndex) {

@@ -137,8 +137,7 @@ export class Link {
 
   flush(): void {
     if (this.#state !== 'open') return;
-    const parts = this.#outgoing;
-    this.#outgoing = [];
+    const parts = this.#outgoing.splice(0);
     if (this.welcome?.compact === true)
       this.#isCompact ||= parts.filter((part) => typeof part !== 'string').length > 1;
     if (this.#isCompact) for (const frame of packCompact(parts)) this.#socket.send(frame);

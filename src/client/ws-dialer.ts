@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { WebSocket, type ClientOptions as WebSocketOptions } from 'ws';
 import { isLoopback } from '../base/loopback.ts';
+import { reuseFragments } from '../base/ws-fragments.ts';
 import {
   type Connected,
   type ConnectLimits,
@@ -49,6 +50,7 @@ function dial({ host, port }: ServerAddress, listener: SocketListener, secure: T
   };
   const scheme = secure === null ? 'ws' : 'wss';
   const socket = new WebSocket(`${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}/ws`, options);
+  reuseFragments(socket);
   let reason = 'connection closed';
   socket.on('open', () => listener.opened());
   socket.on('message', (data) => listener.received(String(data)));

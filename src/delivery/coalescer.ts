@@ -22,8 +22,8 @@ export class Coalescer<Fact> {
   readonly #options: CoalescerOptions<Fact>;
   /** Not yet proposed, in order of arrival. */
   #waiting = new Map<string, Fact>();
-  /** Proposed, not yet answered. */
-  readonly #proposed = new Map<string, Fact>();
+  /** Of the running round, unless they were refused. Replaced, since V8 puts the tables of a long-lived map into the old generation. */
+  #proposed = new Map<string, Fact>();
   #timer: Timer | null = null;
   #round: Promise<void> | null = null;
 
@@ -77,16 +77,17 @@ export class Coalescer<Fact> {
   async #proposeAll(): Promise<void> {
     const { keyOf, propose, batchFacts } = this.#options;
     const all = [...this.#waiting.values()];
+    this.#proposed = this.#waiting;
     this.#waiting = new Map();
-    for (const fact of all) this.#proposed.set(keyOf(fact), fact);
     for (let from = 0; from < all.length; from += batchFacts) {
       const batch = all.slice(from, from + batchFacts);
-      const applied = await propose(batch);
+      if (await propose(batch)) continue;
       for (const fact of batch) {
         this.#proposed.delete(keyOf(fact));
-        if (!applied) this.#keep(fact);
+        this.#keep(fact);
       }
     }
+    this.#proposed = new Map();
   }
 
   #keep(fact: Fact): boolean {

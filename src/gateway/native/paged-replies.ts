@@ -46,15 +46,15 @@ export async function replyInPages(
 
 async function writePages(
   writer: FrameWriter,
-  head: { readonly q: number; readonly stale?: true },
+  { q, ...mark }: { readonly q: number; readonly stale?: true },
   pages: AsyncIterable<readonly MessageEntry[]>,
 ): Promise<void> {
   for await (const messages of pages) {
     const value = { op: 'history', messages } as const;
-    for (const part of encodeNative({ ...head, ok: true, value, more: true })) writer.write(part);
+    for (const part of encodeNative({ q, ...mark, ok: true, value, more: true })) writer.write(part);
     if (!(await writer.drained())) return;
   }
-  for (const part of encodeNative({ ...head, ok: true, value: { op: 'history', messages: [] } })) {
+  for (const part of encodeNative({ q, ...mark, ok: true, value: { op: 'history', messages: [] } })) {
     writer.write(part);
   }
 }

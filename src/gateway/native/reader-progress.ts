@@ -1,6 +1,5 @@
 /** Converts a native client's acknowledged log indexes and read marks to the delivery cursors of its account. */
 
-import { firstAbove } from '../../base/sorted.ts';
 import type { AccountId, ConversationId } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Cursors } from '../../delivery/cursors.ts';
@@ -49,35 +48,52 @@ export class ReaderProgress {
 
 /** Above it, only the newest message of each conversation is remembered: its cursor then moves later, never too early. */
 const sentMessages = 4_096;
+/** Longer arrays are freed when they become empty. */
+const keptSlots = 16;
 
 /** Remembers which message was sent with which log index until the client acknowledges it. */
 export class Acknowledgements {
-  /** Parallel, ascending by index. An object for each message would live long enough to burden the garbage collector. */
+  /**
+   * Parallel, ascending by index up to `#count`. Their slots are reused: anything that is allocated for a message lives until its
+   * acknowledgement, which is long enough to reach the old generation.
+   */
   #indexes: number[] = [];
   #conversations: ConversationId[] = [];
   #sequences: number[] = [];
+  #count = 0;
 
   /** `index` must not decrease. */
   note(index: number, conversation: ConversationId, sequence: number): void {
-    this.#indexes.push(index);
-    this.#conversations.push(conversation);
-    this.#sequences.push(sequence);
-    if (this.#indexes.length > sentMessages) this.#coarsen();
+    const at = this.#count++;
+    this.#indexes[at] = index;
+    this.#conversations[at] = conversation;
+    this.#sequences[at] = sequence;
+    if (this.#count > sentMessages) this.#coarsen();
   }
 
   /** Highest newly acknowledged sequence of each conversation. */
   acknowledge(index: number): ReadonlyMap<ConversationId, number> {
-    const count = firstAbove(this.#indexes, (sent) => sent > index);
-    this.#indexes.splice(0, count);
-    const sequences = this.#sequences.splice(0, count);
     const reached = new Map<ConversationId, number>();
+    let done = 0;
     // Sequences ascend within a conversation.
-    this.#conversations.splice(0, count).forEach((conversation, at, all) => {
-      if (conversation !== all[at + 1]) reached.set(conversation, sequences[at] ?? 0);
-    });
+    for (; done < this.#count && (this.#indexes[done] ?? 0) <= index; done++)
+      reached.set(this.#conversations[done] ?? '', this.#sequences[done] ?? 0);
+    if (done > 0) this.#removeFirst(done);
     return reached;
   }
 
+  #removeFirst(count: number): void {
+    const end = this.#count;
+    this.#count = 0;
+    for (let at = count; at < end; at++)
+      this.note(this.#indexes[at] ?? 0, this.#conversations[at] ?? '', this.#sequences[at] ?? 0);
+    if (this.#count > 0 || this.#indexes.length <= keptSlots) return;
+    this.#indexes = [];
+    this.#conversations = [];
+    this.#sequences = [];
+  }
+
+  /** All slots are in use. */
   #coarsen(): void {
     const newest = new Map(this.#conversations.map((conversation, at) => [conversation, at]));
     const kept = new Set([...newest.values()].sort((a, b) => a - b).slice(-sentMessages / 2));
@@ -85,5 +101,6 @@ export class Acknowledgements {
     this.#indexes = this.#indexes.filter(isKept);
     this.#conversations = this.#conversations.filter(isKept);
     this.#sequences = this.#sequences.filter(isKept);
+    this.#count = kept.size;
   }
 }

@@ -4,6 +4,7 @@
  */
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { reuseFragments } from '../../base/ws-fragments.ts';
 import type { NativeSocket } from './native-socket.ts';
 
 export class WireSocket implements NativeSocket {
@@ -13,6 +14,7 @@ export class WireSocket implements NativeSocket {
   constructor(socket: WebSocket, stream: Duplex) {
     this.#socket = socket;
     this.#stream = stream;
+    reuseFragments(socket);
   }
 
   get readyState(): number {
