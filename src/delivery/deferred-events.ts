@@ -130,7 +130,7 @@ export class DeferredEvents {
     if (!(isReaction ? this.#isCrowded(id, crowdReaders.notices) : this.#takesUrgent(id))) return null;
     const push = livePushOf(this.#view, event);
     if (push === null) return null;
-    const superseded = { ...push, isSuperseded: true } as const;
+    const superseded = { isSuperseded: true, ...push } as const;
     this.#add({
       subject: isReaction ? `${id} ${sequence}` : null,
       concerns: (account) => this.#view.conversation(id)?.includes(account) === true,
@@ -154,8 +154,10 @@ export class DeferredEvents {
   #add(event: Omit<DeferredEvent, 'isSuperseded'>): void {
     if (event.subject === null) this.#urgent += 1;
     else for (const earlier of this.#events) earlier.isSuperseded ||= earlier.subject === event.subject;
+    // With the spread first, V8 gives each event a hidden class of its own.
+    this.#events.push({ isSuperseded: false, ...event });
     // A round runs whenever there are events.
-    if (this.#events.push({ ...event, isSuperseded: false }) === 1) this.#beginRound();
+    if (this.#events.length === 1) this.#beginRound();
   }
 
   #beginRound(): void {
