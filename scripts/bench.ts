@@ -80,7 +80,7 @@ const { numbers, json, mode, picture, crowd } = readCommandLine(program, (args) 
     search: args.integer('search', 1_000, 10_000_000) ?? 0,
     'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
     people: args.integer('people', 50, 10_000) ?? 0,
-    push: args.integer('push', 50, 50_000) ?? 0,
+    push: args.integer('push', 50, 10_000) ?? 0,
     growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
     files: args.integer('files', 0, 1_000_000) ?? 0,
     groups: args.integer('groups', 1, 20) ?? 1,
