@@ -22,7 +22,7 @@ export class Coalescer<Fact> {
   readonly #options: CoalescerOptions<Fact>;
   /** Not yet proposed, in order of arrival. */
   #waiting = new Map<string, Fact>();
-  /** Of the running round, unless they were refused. Replaced, since V8 puts the tables of a long-lived map into the old generation. */
+  /** Facts of the running round, except refused ones. A new map for each round keeps its tables out of V8's old generation. */
   #proposed = new Map<string, Fact>();
   #timer: Timer | null = null;
   #round: Promise<void> | null = null;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { assert } from '../../../src/base/assert.ts';
 import { keyFiles } from '../../../src/tls/key-directory.ts';
 
-/** Stands for the way through the internet. A handshake is not delayed. */
+/** Simulated network latency. A handshake is not delayed. */
 const answerMs = 30;
 
 /** A push service on the loopback address that counts what it gets. It uses the certificate in a cluster's directory of keys. */

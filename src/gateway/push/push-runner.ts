@@ -21,7 +21,7 @@ export interface PushRunnerOptions {
 
 /** Time in which a reader who looks at a conversation marks a message as read, and is not notified. */
 const roundMs = 2_000;
-/** Leaves the time after an election to the clients that come back. */
+/** Delay after an election, so that reconnecting clients are served first. */
 const resumeMs = 1_000;
 const endedPerCommand = 500;
 /** Notifications that are no longer wanted are cheap: this many take one turn. */
@@ -167,7 +167,7 @@ export class PushRunner {
   }
 }
 
-/** With repetitions. */
+/** Yields a conversation once for each of its subscribers. */
 function* subscribedConversations(view: ChatView): Iterable<ConversationView> {
   for (const account of view.push.accounts()) yield* view.conversationsOf(account);
 }

@@ -44,7 +44,7 @@ export interface ReadServiceOptions {
 type OwnRead = Exclude<ReadRequest['op'], ListRequest['op'] | 'profile' | 'online' | 'preview'>;
 
 const turnBudgetMs = 10;
-/** Of one connection, while more than a page of people are online: each reply is built whole. */
+/** Waiting lists of one connection at which a long `online` is refused. Limits memory, since that reply has no pages. */
 export const maxWaitingOnline = 16;
 
 export class ReadService {
