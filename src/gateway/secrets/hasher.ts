@@ -11,7 +11,7 @@ import { limits } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { HashReply, HashRequest } from './hasher-messages.ts';
 
-/** Rejects with `CodedError` BUSY when the queue is full, or without a result within `limits.operationMs`. */
+/** Rejects with `CodedError` BUSY when the queue is full, or when waiting or hashing takes more than `limits.operationMs`. */
 export interface Hasher {
   /** Returns argon2id in PHC format. The password must be normalised and bounded. */
   hash(password: string): Promise<string>;
@@ -28,7 +28,7 @@ interface Job {
   readonly request: Request;
   readonly resolve: (value: string | boolean) => void;
   readonly reject: (error: CodedError) => void;
-  readonly deadline: Timer;
+  deadline: Timer;
   attempts: number;
 }
 
@@ -108,6 +108,9 @@ export class ChildHasher implements Hasher {
       if (job === undefined) return;
       const id = this.#nextId++;
       job.attempts += 1;
+      // After a long queue little of the first deadline is left, and a child that misses a deadline is killed.
+      job.deadline.cancel();
+      job.deadline = this.#clock.after(limits.operationMs, () => this.#expire(job));
       this.#running.set(id, job);
       // When sending fails the child has exited, and `#exited` tries the job again.
       child.send({ id, ...job.request }, () => undefined);

@@ -1,10 +1,12 @@
 import { readdirSync } from 'node:fs';
 import { getPriority } from 'node:os';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { limits } from '../../../src/base/limits.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { ChildHasher } from '../../../src/gateway/secrets/hasher.ts';
+import { until } from '../../harness/until.ts';
+import { VirtualClock } from '../../harness/virtual-clock.ts';
 
 /** Multiplies timeouts by ten, because a busy test machine starts processes slowly. */
 const slowClock = {
@@ -53,4 +55,38 @@ t.test('hasher: runs the child process at a lower CPU priority', async (t) => {
     [],
     'also the threads that hash',
   );
+});
+
+async function inVirtualTime(t: Test) {
+  const clock = new VirtualClock();
+  const own = new ChildHasher(clock, silentLogger);
+  t.teardown(() => own.stop());
+  await own.hash('starts the child');
+  if (own.pid === null) throw new Error('no child runs');
+  return { clock, own, pid: own.pid };
+}
+
+t.test('hasher: finishes requests that leave the queue just before their deadline', async (t) => {
+  const { clock, own, pid } = await inVirtualTime(t);
+  process.kill(pid, 'SIGSTOP');
+  const requests = Array.from({ length: 100 }, () => own.verify(null, 'pw').catch(({ code }) => code));
+  await clock.advance(limits.operationMs - 1);
+  process.kill(pid, 'SIGCONT');
+  await Promise.all(requests.slice(0, limits.hashConcurrency));
+  await clock.advance(2);
+  t.equal(await requests[2 * limits.hashConcurrency - 1], false);
+  t.equal(await requests.at(-1), 'BUSY');
+  await own.hash('afterwards');
+  t.equal(own.pid, pid);
+});
+
+t.test('hasher: replaces a child process that hangs', async (t) => {
+  const { clock, own, pid } = await inVirtualTime(t);
+  process.kill(pid, 'SIGSTOP');
+  const refused = t.rejects(own.hash('pw'), { code: 'BUSY' });
+  await clock.advance(limits.operationMs);
+  await refused;
+  await until('the child has ended', 10_000, () => own.pid === null);
+  await clock.advance(1);
+  t.match(await own.hash('pw'), /^\$argon2id\$/);
 });
