@@ -14,13 +14,14 @@ const carriageReturn = 13;
 const nul = 0;
 /** More than the first word of any dialect. */
 const startBytes = 32;
+const noBytes = new Uint8Array(0);
 
 // Without `ignoreBOM`, the decoder would remove a byte-order mark.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 export class LineSplitter {
-  /** Bytes of the incomplete line, at most one line and its carriage return. */
-  readonly #started: Uint8Array;
+  /** Bytes of the incomplete line, at most one line and its carriage return. Allocated for the first such line. */
+  #started = noBytes;
   #startedBytes = 0;
   readonly #maxBytes: number;
   #closed = false;
@@ -28,7 +29,6 @@ export class LineSplitter {
   /** `maxBytes`: without the line end. */
   constructor(maxBytes: number = limits.lineBytes) {
     this.#maxBytes = maxBytes;
-    this.#started = new Uint8Array(maxBytes + 1);
   }
 
   /** Length of the incomplete line. It is never executed: it may have been cut. */
@@ -69,6 +69,7 @@ export class LineSplitter {
   #keep(part: Uint8Array): boolean {
     const length = this.#startedBytes + part.length;
     if (length > this.#maxBytes + 1) return false;
+    if (length > this.#started.length) this.#started = new Uint8Array(this.#maxBytes + 1);
     this.#started.set(part, this.#startedBytes);
     this.#startedBytes = length;
     // One more byte than the limit is allowed for a carriage return.
