@@ -24,8 +24,9 @@ import { encodeNative } from '../protocol/native-codec.ts';
 import type { Engine, PeerBus } from '../replication/ports/engine.ts';
 import type { StateStore } from '../store/state-store.ts';
 import { ClusterClock } from './cluster-clock.ts';
-import type { Admission } from './connections/address-limits.ts';
+import { AddressLimits, type Admission } from './connections/address-limits.ts';
 import { Counters } from './connections/counters.ts';
+import { SharedAddresses } from './connections/shared-addresses.ts';
 import type { Delivery } from './connections/subscription.ts';
 import { Uploads } from './files/uploads.ts';
 import { drainCrowd } from './native/crowd-drain.ts';
@@ -82,6 +83,7 @@ export class Edge {
   readonly uploads: Uploads;
   readonly #retention: RetentionScheduler;
   readonly #seen: SeenRecorder;
+  readonly #sharedAddresses: SharedAddresses;
   readonly #options: EdgeOptions;
   readonly #natives = new Set<NativeSession>();
   readonly #shared: NativeDependencies;
@@ -119,6 +121,8 @@ export class Edge {
     };
     this.uploads = new Uploads({ engine, view, files: options.files, quota: config.files });
     const clusterClock = new ClusterClock(clock, view);
+    const policy = policyOf(config);
+    this.#sharedAddresses = new SharedAddresses(options.node, clock, presence);
     this.service = new Service({
       engine,
       view,
@@ -131,7 +135,8 @@ export class Edge {
       secureBytes,
       counters: this.counters,
       logger,
-      policy: policyOf(config),
+      policy,
+      addresses: new AddressLimits(clock, policy.addresses, logger, this.#sharedAddresses),
       uploads: this.uploads,
       hooks: options.hooks ?? null,
       outbound: options.outbound ?? {},
@@ -218,6 +223,7 @@ export class Edge {
     this.service.guard.stop();
     this.service.tokens.stop();
     this.#seen.stop();
+    this.#sharedAddresses.stop();
     this.delivery.cursors.stop();
     this.delivery.acknowledger.stop();
     this.#retention.stop();

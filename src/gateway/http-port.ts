@@ -135,9 +135,10 @@ export function buildHttp(options: HttpOptions): FastifyInstance {
       const admission = admissions.get(request.raw);
       connections.leave(request.raw.socket);
       // The line dialects cannot resume a session.
-      if (admission?.kind === 'free') options.onSlash(socket, request.raw.socket, request.ip, admission);
-      else if (admission?.limit == null) socket.terminate();
-      else socket.close(tryAgainLater, refusalText(admission.limit));
+      const limit = admission?.continueWithoutLogin() ?? null;
+      if (admission === undefined) socket.terminate();
+      else if (limit === null) options.onSlash(socket, request.raw.socket, request.ip, admission);
+      else socket.close(tryAgainLater, refusalText(limit));
     });
   });
   return app;

@@ -271,15 +271,15 @@ t.test(
     for (let check = 0; check < 1_000; check++) open().closed();
     const tickets = Array.from({ length: 16 }, open);
     t.ok(
-      tickets.every(({ kind }) => kind === 'free'),
+      tickets.every(({ kind }) => kind === 'admitted'),
       'a thousand health checks without data do not count',
     );
     t.match(open(), { kind: 'refused', limit: 'connectionsPerAddress' });
-    t.equal(addresses.open('192.0.2.2', false).kind, 'free');
+    t.equal(addresses.open('192.0.2.2', false).kind, 'admitted');
     for (let failure = 0; failure < 40; failure++) addresses.failed('192.0.2.1');
     tickets[0]?.loggedIn();
     const next = open();
-    t.equal(next.kind, 'free', 'a login frees a connection and removes a failure');
+    t.equal(next.kind, 'admitted', 'a login frees a connection and removes a failure');
     addresses.failed('192.0.2.1');
     for (const ticket of [...tickets, next]) ticket.closed();
     t.match(open(), { kind: 'refused', limit: 'newConnectionsPerAddress' });
@@ -288,7 +288,7 @@ t.test(
       /^limit: limits\.newConnectionsPerAddress: .*, 1 refused, the last from 192\.0\.2\.1; /,
     ]);
     await clock.advance(10 * 60_000);
-    t.equal(open().kind, 'free');
+    t.equal(open().kind, 'admitted');
     t.same(addresses.refusals.alarms(), []);
     for (let at = 0; at < addressesKept + 10; at++)
       addresses.open(`10.${at >> 16}.${(at >> 8) & 255}.${at & 255}`, false).closed();
@@ -322,7 +322,10 @@ t.test('connections: over the limit only clients with a valid token are accepted
   t.teardown(stop);
   const credentials = newSession();
   await NativeClient.join(one.httpPort, 'ann', credentials);
-  const strangers = [await LineClient.open(one.chatPort), await NativeClient.open(one.httpPort)];
+  const strangers = [
+    await LineClient.open(one.chatPort),
+    await NativeClient.greet(one.httpPort, newSession()),
+  ];
   const third = await LineClient.open(one.chatPort);
   t.match(await third.rest(), /^Error RATE_LIMITED: /);
   const resumed = await NativeClient.greet(one.httpPort, credentials);

@@ -1,10 +1,11 @@
 /**
  * Limits each client address to a number of connections without a login, and to a number of failed logins and registrations in ten minutes.
- * Each node counts for itself. A connection that resumes a session is exempt.
+ * Each node counts for itself. A connection that may still resume a session has a limit of its own, and is exempt once it has done so.
  */
 import type { Clock } from '../../base/clock.ts';
 import { type Logger, silentLogger } from '../../base/logger.ts';
 import { type LimitKey, Refusals } from './refusals.ts';
+import type { SharedAddresses } from './shared-addresses.ts';
 
 export interface AddressBounds {
   /** 0 disables a limit. */
@@ -16,10 +17,11 @@ export interface AddressBounds {
 
 /** The decision about one connection, which reports back when it logs in or closes. */
 export interface Admission {
-  /** `resume-only`: over the limit; its first request must resume a logged-in session. */
-  readonly kind: 'free' | 'resume-only' | 'refused';
-  /** The limit that was reached; null for `free`. */
+  readonly kind: 'admitted' | 'refused';
+  /** The limit that was reached; null if admitted. */
   readonly limit: LimitKey | null;
+  /** The connection resumes no session, so it counts as one without a login. Returns the limit if it must be closed instead. */
+  continueWithoutLogin(): LimitKey | null;
   /** The connection no longer counts against the limit. Idempotent. */
   loggedIn(): void;
   /** Idempotent. */
@@ -29,7 +31,7 @@ export interface Admission {
 interface Usage {
   /** Connections without a login. */
   open: number;
-  /** Connections over the limit that may still resume a session. */
+  /** Connections that may still resume a session, such as standby connections. */
   resuming: number;
   /** Times of the last ten minutes, ascending. */
   readonly failed: number[];
@@ -37,20 +39,30 @@ interface Usage {
 }
 
 const windowMs = 10 * 60_000;
-const resumingPerAddress = 64;
+/** In addition to the room for connections without a login, and to one for each client that is logged in on another node. */
+export const resumingPerAddress = 64;
 /** Above it, the least recently seen address without a connection is forgotten. */
 export const addressesKept = 10_000;
+
+type Clients = Pick<SharedAddresses, 'count' | 'elsewhere'>;
 
 export class AddressLimits {
   readonly refusals: Refusals;
   readonly #clock: Clock;
   readonly #bounds: AddressBounds;
+  readonly #clients: Clients | null;
   readonly #usages = new Map<string, Usage>();
 
-  constructor(clock: Clock, bounds: AddressBounds, logger: Logger = silentLogger) {
+  constructor(
+    clock: Clock,
+    bounds: AddressBounds,
+    logger: Logger = silentLogger,
+    clients: Clients | null = null,
+  ) {
     this.refusals = new Refusals(clock, logger);
     this.#clock = clock;
     this.#bounds = bounds;
+    this.#clients = clients;
   }
 
   /** `mayResume`: the protocol of the connection can resume sessions. */
@@ -58,22 +70,10 @@ export class AddressLimits {
     const { connectionsPerAddress, newConnectionsPerAddress } = this.#bounds;
     if (address === null || connectionsPerAddress + newConnectionsPerAddress === 0) return unlimited;
     const usage = this.#usageOf(address);
-    const limit = isReached(usage.open, connectionsPerAddress)
-      ? 'connectionsPerAddress'
-      : isReached(usage.failed.length, newConnectionsPerAddress)
-        ? 'newConnectionsPerAddress'
-        : null;
-    if (limit === null) return this.#admitted(usage);
-    if (!mayResume || usage.resuming >= resumingPerAddress) {
-      this.refusals.note(limit, address);
-      return { kind: 'refused', limit, loggedIn: nothing, closed: nothing };
-    }
-    usage.resuming += 1;
-    const leave = once((hasLoggedIn: boolean) => {
-      usage.resuming -= 1;
-      if (!hasLoggedIn) this.refusals.note(limit, address);
-    });
-    return { kind: 'resume-only', limit, loggedIn: () => leave(true), closed: () => leave(false) };
+    const limit = mayResume ? this.#resumingLimitOf(usage, address) : this.#limitOf(usage);
+    if (limit === null) return this.#admitted(usage, address, mayResume);
+    this.refusals.note(limit, address);
+    return { ...unlimited, kind: 'refused', limit };
   }
 
   failed(address: string | null): void {
@@ -102,17 +102,49 @@ export class AddressLimits {
     return this.#usages.size;
   }
 
-  #admitted(usage: Usage): Admission {
-    usage.open += 1;
-    const leave = once(() => {
-      usage.open -= 1;
-    });
-    const loggedIn = once(() => {
-      leave();
-      // A successful login forgives one typing error.
-      usage.failed.pop();
-    });
-    return { kind: 'free', limit: null, loggedIn, closed: leave };
+  /** The limit that another connection without a login would pass. */
+  #limitOf({ open, failed }: Pick<Usage, 'open' | 'failed'>): LimitKey | null {
+    if (isReached(open, this.#bounds.connectionsPerAddress)) return 'connectionsPerAddress';
+    return isReached(failed.length, this.#bounds.newConnectionsPerAddress)
+      ? 'newConnectionsPerAddress'
+      : null;
+  }
+
+  #resumingLimitOf({ open, resuming, failed }: Usage, address: string): LimitKey | null {
+    const excess = resuming - resumingPerAddress - (this.#clients?.elsewhere(networkOf(address)) ?? 0);
+    return excess < 0 ? null : this.#limitOf({ open: open + excess, failed });
+  }
+
+  #admitted(usage: Usage, address: string, mayResume: boolean): Admission {
+    let state: 'resuming' | 'open' | 'logged-in' | 'closed' = mayResume ? 'resuming' : 'open';
+    const count = (by: 1 | -1): void => {
+      if (state === 'resuming' || state === 'open') usage[state] += by;
+      else if (state === 'logged-in' && mayResume) this.#clients?.count(networkOf(address), by);
+    };
+    const become = (next: typeof state): void => {
+      if (state === 'closed' || state === next) return;
+      count(-1);
+      state = next;
+      count(1);
+    };
+    count(1);
+    return {
+      kind: 'admitted',
+      limit: null,
+      continueWithoutLogin: () => {
+        if (state !== 'resuming') return null;
+        const limit = this.#limitOf(this.#usageOf(address));
+        if (limit === null) become('open');
+        else this.refusals.note(limit, address);
+        return limit;
+      },
+      loggedIn: () => {
+        // A successful login forgives one typing error.
+        if (state === 'open') usage.failed.pop();
+        become('logged-in');
+      },
+      closed: () => become('closed'),
+    };
   }
 
   #usageOf(address: string): Usage {
@@ -154,16 +186,11 @@ function isReached(count: number, limit: number): boolean {
   return limit > 0 && count >= limit;
 }
 
-function once<Arguments extends unknown[]>(
-  action: (...args: Arguments) => void,
-): (...args: Arguments) => void {
-  let done = false;
-  return (...args) => {
-    if (done) return;
-    done = true;
-    action(...args);
-  };
-}
-
 const nothing = (): void => undefined;
-const unlimited: Admission = { kind: 'free', limit: null, loggedIn: nothing, closed: nothing };
+const unlimited: Admission = {
+  kind: 'admitted',
+  limit: null,
+  continueWithoutLogin: () => null,
+  loggedIn: nothing,
+  closed: nothing,
+};

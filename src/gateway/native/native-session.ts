@@ -213,8 +213,8 @@ export class NativeSession {
       return;
     }
     const { identity } = this.#context;
-    const { limit } = this.#admission;
-    if (identity === null && limit !== null) {
+    const limit = identity === null ? this.#admission.continueWithoutLogin() : null;
+    if (limit !== null) {
       this.close('RATE_LIMITED', refusalText(limit));
       return;
     }

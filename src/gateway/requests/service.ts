@@ -27,7 +27,7 @@ import { isRead, type ListRequest } from '../../protocol/request-kinds.ts';
 import type { MessageEntry, Reply } from '../../protocol/requests.ts';
 import type { Engine, Outcome } from '../../replication/ports/engine.ts';
 import type { StateStore } from '../../store/state-store.ts';
-import { AddressLimits } from '../connections/address-limits.ts';
+import type { AddressLimits } from '../connections/address-limits.ts';
 import type { ConnectionContext } from '../connections/context.ts';
 import type { Counters } from '../connections/counters.ts';
 import type { Uploads } from '../files/uploads.ts';
@@ -69,6 +69,7 @@ export interface ServiceOptions {
   readonly counters: Counters;
   readonly logger: Logger;
   readonly policy: Policy;
+  readonly addresses: AddressLimits;
   readonly uploads: Pick<Uploads, 'isComplete'>;
   readonly hooks?: HookServiceOptions['hooks'];
   readonly outbound?: OutboundPorts;
@@ -111,10 +112,10 @@ export class Service {
       proposeOwn: this.proposeOwn,
     };
     this.guard = new GuessLimiter({ ...shared, isOn: options.policy.limitsGuessing });
-    this.addresses = new AddressLimits(options.clock, options.policy.addresses, options.logger);
+    this.addresses = options.addresses;
     this.#messages = new MessageService({ ...shared, history: this.history });
     this.#amendments = new AmendmentService(shared);
-    const parts = { ...shared, guard: this.guard, addresses: this.addresses };
+    const parts = { ...shared, guard: this.guard };
     this.#authentication = new Authentication({ ...parts, tokenUsed: (token) => this.tokens.used(token) });
     this.accounts = new AccountService(parts);
     this.#entrance = new PasswordlessLogin(this.accounts, this.#authentication, parts);
