@@ -18,6 +18,7 @@ export class NativeClient {
   readonly received: Frame[] = [];
   /** Number of received WebSocket frames; each may contain several objects. */
   frames = 0;
+  pings = 0;
   closedWith: { readonly code: number; readonly reason: string } | null = null;
   #wake: (() => void)[] = [];
   #n = 0;
@@ -35,6 +36,9 @@ export class NativeClient {
       this.#wakeAll();
     });
     socket.on('error', () => this.#wakeAll());
+    socket.on('ping', () => {
+      this.pings += 1;
+    });
   }
 
   static async open(

@@ -29,6 +29,7 @@ import { NativeOutput } from './native-output.ts';
 import type { NativeSocket } from './native-socket.ts';
 import { NativeWatch } from './native-watch.ts';
 import { replyInPages } from './paged-replies.ts';
+import { SilenceWatch } from './silence-watch.ts';
 
 /** Time limit for the closing handshake. */
 const closeMs = 2_000;
@@ -252,6 +253,7 @@ export class NativeSession {
         return;
       case 'ping':
         this.#output.answerPing();
+        this.#watchSilence();
         return;
       case 'ack':
         this.#withReader((account) => this.#output.progress.acknowledged(account, request.index));
@@ -264,6 +266,13 @@ export class NativeSession {
       default:
         this.#ask(request);
     }
+  }
+
+  /** Only for a client that pings: another program may leave its connection unread for a long time. */
+  #watchSilence(): void {
+    const { probed } = this.#socket;
+    if (probed === undefined || this.#timer !== null) return;
+    this.#timer = new SilenceWatch(this.#dependencies.clock, probed, () => this.close('IDLE'));
   }
 
   #ask(request: NumberedRequest | QueryRequest): void {
@@ -289,7 +298,7 @@ export class NativeSession {
 
   #changed(value: Success): void {
     const { op } = value;
-    if (value.op === 'watch' && this.#subscription !== null) {
+    if (value.op === 'watch' && this.#subscription !== null && !this.#closed) {
       this.#watch ??= new NativeWatch(this.#writer, this.#dependencies.delivery.watchers);
       this.#watch.set(value.on ? this.#subscription.account : null, value.contacts);
       this.#output.wantsAuthors = value.on && value.contacts === true;

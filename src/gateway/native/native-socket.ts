@@ -1,4 +1,5 @@
 import { limits } from '../../base/limits.ts';
+import type { ProbedSocket } from './silence-watch.ts';
 
 /** The part of a `WebSocket` of the package `ws` that a session uses; simulations replace it. */
 export interface NativeSocket {
@@ -6,6 +7,8 @@ export interface NativeSocket {
   readonly OPEN: number;
   /** Bytes that are queued and not yet sent. */
   readonly bufferedAmount: number;
+  /** Absent in simulations. */
+  readonly probed?: ProbedSocket;
   send(frame: string, taken?: (error?: Error) => void): void;
   /** Sends encoded frames with their headers. Absent in simulations. */
   sendWire?(frames: Uint8Array, taken: (error?: Error | null) => void): void;

@@ -2,16 +2,17 @@
  * A `WebSocket` of the package `ws` that can also send encoded frames, which many connections share. Both keep one order: without
  * compression, `ws` writes each frame to its stream before `send` returns.
  */
-import type { Duplex } from 'node:stream';
+import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { reuseFragments } from '../../base/ws-fragments.ts';
 import type { NativeSocket } from './native-socket.ts';
+import type { ProbedSocket } from './silence-watch.ts';
 
 export class WireSocket implements NativeSocket {
   readonly #socket: WebSocket;
-  readonly #stream: Duplex;
+  readonly #stream: Socket;
 
-  constructor(socket: WebSocket, stream: Duplex) {
+  constructor(socket: WebSocket, stream: Socket) {
     this.#socket = socket;
     this.#stream = stream;
     reuseFragments(socket);
@@ -27,6 +28,18 @@ export class WireSocket implements NativeSocket {
 
   get bufferedAmount(): number {
     return this.#socket.bufferedAmount;
+  }
+
+  get probed(): ProbedSocket {
+    return this;
+  }
+
+  get bytesRead(): number {
+    return this.#stream.bytesRead;
+  }
+
+  ping(): void {
+    this.#socket.ping();
   }
 
   send(frame: string, taken?: (error?: Error) => void): void {

@@ -63,6 +63,7 @@ export class DialectSession implements LineSession, Sink, DialectPort {
   /** The account is gone. The reply to a running line is still written. */
   #accountEnded = false;
   #running = false;
+  #isClosed = false;
   /** Null while nobody has to wait for missed messages. */
   #caughtUp: (() => void)[] | null = null;
 
@@ -115,6 +116,7 @@ export class DialectSession implements LineSession, Sink, DialectPort {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#stopDelivery();
     void this.dependencies.service.accounts.leaveGuest(this.context).then(() => {
       this.context.identity = null;
@@ -164,7 +166,7 @@ export class DialectSession implements LineSession, Sink, DialectPort {
   /** Missed messages come first. */
   #startDelivery(): void {
     const { identity } = this.context;
-    if (identity === null || this.#subscription !== null) return;
+    if (identity === null || this.#subscription !== null || this.#isClosed) return;
     this.#caughtUp = [];
     this.#subscription = new Subscription(this.dependencies.delivery, {
       account: identity.account,
