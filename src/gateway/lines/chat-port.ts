@@ -44,6 +44,8 @@ export interface ChatPortOptions {
 
 /** WebSocket close code. */
 const tryAgainLater = 1013;
+/** After a failover, line clients all connect at once, and an overflow resets some. This is Linux's default maximum (`somaxconn`). */
+const acceptBacklog = 4_096;
 
 /** A port for line dialects. The server sends nothing on connect. */
 export class ChatPort {
@@ -67,7 +69,7 @@ export class ChatPort {
 
   /** Rejects with `CodedError` PORT_IN_USE. Port 0 takes a free one; resolves with the port. */
   listen(host: string, port: number): Promise<number> {
-    return listen(this.#server, host, port, 'chat port');
+    return listen(this.#server, host, port, 'chat port', acceptBacklog);
   }
 
   /** Running lines finish first, within the time of one operation. */
