@@ -1,8 +1,8 @@
 /**
  * Limits connections of the HTTP port, in all and for each address. A WebSocket leaves these counts for those of `address-limits.ts`.
- * Excess connections are closed unread.
+ * Excess connections are closed unread. Above half of a limit, connections end after their answer, so that idle ones do not fill it.
  */
-import type { ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Server, Socket } from 'node:net';
 import { networkOf } from '../connections/address-limits.ts';
 import type { Counters } from '../connections/counters.ts';
@@ -41,6 +41,9 @@ export class HttpConnections {
     this.#bounds = bounds;
     this.#guards = guards;
     server.on(event, (socket: Socket) => this.#open(socket));
+    server.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
+      if (this.#isHalfFull(socket)) response.shouldKeepAlive = false;
+    });
   }
 
   /** Counts a request through a trusted proxy as a connection of its client. False: the client has too many. */
@@ -83,6 +86,13 @@ export class HttpConnections {
     const onClose = (): void => this.leave(socket);
     this.#sockets.set(socket, onClose);
     socket.on('close', onClose);
+  }
+
+  #isHalfFull(socket: Socket): boolean {
+    const { total, perAddress } = this.#bounds;
+    const key = this.#addresses.get(socket);
+    const own = key === undefined || perAddress === 0 ? 0 : (this.#counts.get(key) ?? 0);
+    return 2 * own > perAddress || 2 * this.#sockets.size > total;
   }
 
   #count(holder: object, address: string): boolean {

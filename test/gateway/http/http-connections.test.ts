@@ -29,13 +29,25 @@ t.test('http: connections over the limit of an address are closed until another 
   t.teardown(stop);
   const port = nodes[0]?.httpPort ?? 0;
   const held = [await open(t, port), await open(t, port), await open(t, port)];
-  for (const socket of held) t.match(await ask(socket), /200 OK/);
   t.equal(await ask(await open(t, port)), null, 'the fourth connection');
   held[0]?.destroy();
   // The node may notice the close with a delay.
   let answer: string | null = null;
   while (answer === null) answer = await ask(await open(t, port));
   t.match(answer, /200 OK/);
+  for (const socket of held.slice(1)) t.match(await ask(socket), /200 OK/);
+});
+
+t.test('http: idle connections take at most half of the limit of an address', async (t) => {
+  const { nodes, stop } = await startNodes(1, { limits: { ...limits, httpConnectionsPerAddress: 8 } });
+  t.teardown(stop);
+  const port = nodes[0]?.httpPort ?? 0;
+  for (let count = 1; count <= 20; count++) {
+    const socket = await open(t, port);
+    const closed = new Promise((resolve) => socket.once('close', resolve));
+    t.match(await ask(socket), count <= 4 ? /connection: keep-alive/i : /connection: close/i);
+    if (count > 4) await closed;
+  }
 });
 
 t.test('http: WebSockets do not count towards the limit of HTTP connections', async (t) => {
