@@ -52,6 +52,7 @@ const program: Program = {
     },
     { name: 'browsers', help: 'with --people: the clients run the code of the chat page' },
     { name: 'stop', help: 'with --people: stop the node with SIGTERM instead of SIGKILL' },
+    { name: 'production', help: 'with --people: the profile "production"; all clients share one address' },
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
     { name: 'files', value: 'F', help: 'with --growth: it also holds F small files (default 0)' },
     { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
@@ -70,10 +71,11 @@ const peerLevels = [1, 64, 256, 1_024];
 const fanOutLevels = [1, 16];
 const warmUpMs = 1_000;
 
-const { numbers, json, mode, picture, crowd } = readCommandLine(program, (args) => ({
+const { numbers, json, mode, picture, crowd, crowdConfig } = readCommandLine(program, (args) => ({
   mode: modeOf(args),
   picture: args.text('picture'),
   crowd: { browsers: args.has('browsers'), signal: args.has('stop') ? 'SIGTERM' : 'SIGKILL' } as const,
+  crowdConfig: args.has('production') ? { profile: 'production' } : {},
   numbers: {
     'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
     scroll: args.integer('scroll', 100, 100_000) ?? 0,
@@ -118,7 +120,7 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
   if (isGiven('files') && !isGiven('growth')) throw new CodedError('USAGE', '--files needs --growth');
-  const ofCrowd = isGiven('people') ? undefined : ['browsers', 'stop'].find(isGiven);
+  const ofCrowd = isGiven('people') ? undefined : ['browsers', 'stop', 'production'].find(isGiven);
   if (ofCrowd !== undefined) throw new CodedError('USAGE', `--${ofCrowd} needs --people`);
   return first?.[1] ?? throughputOnly;
 }
@@ -191,7 +193,10 @@ async function peersOnly(): Promise<number> {
 
 async function peopleOnly(): Promise<number> {
   return printFacts(
-    await onCluster((cluster) => measureCrowd(cluster, { ...numbers, ...crowd }), { tls: true }),
+    await onCluster((cluster) => measureCrowd(cluster, { ...numbers, ...crowd }), {
+      tls: true,
+      config: crowdConfig,
+    }),
   );
 }
 
