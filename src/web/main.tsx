@@ -6,7 +6,7 @@ import { seededRandom } from '../base/prng.ts';
 import { systemClock } from '../base/system-clock.ts';
 import { loginLinkIn } from './model/route.ts';
 import { ownAddress, parseSeeds } from './model/seeds.ts';
-import { browserLogin } from './platform/browser-login.ts';
+import { browserLogin, tabSessions } from './platform/browser-login.ts';
 import { notify } from './platform/notifications.ts';
 import { browserDigest, browserSecrets, createDialer, createHttpCaller } from './platform/ports.ts';
 import { registerServiceWorker } from './platform/service-worker-registration.ts';
@@ -29,22 +29,6 @@ function beforeNextFrame(action: () => void): void {
   };
   requestAnimationFrame(once);
   setTimeout(once, maxFrameMs);
-}
-
-/** During a reload, the old page releases its lock a little later. */
-const claimMs = 1_500;
-
-/** Locks the session for this tab until the page closes. Without HTTPS, browsers have no locks, and the claim succeeds. */
-function claimSession(session: string): Promise<boolean> {
-  if (!('locks' in navigator)) return Promise.resolve(true);
-  return new Promise((resolve) => {
-    navigator.locks
-      .request(`conclave.${session}`, { signal: AbortSignal.timeout(claimMs) }, () => {
-        resolve(true);
-        return new Promise<void>(() => undefined);
-      })
-      .catch(() => resolve(false));
-  });
 }
 
 const link = loginLinkIn(location.hash);
@@ -71,7 +55,7 @@ const app = App.open(
     browserLogin,
     tab: openKeyValueStore(() => sessionStorage),
     browser: openKeyValueStore(() => localStorage),
-    claim: claimSession,
+    claim: (session) => tabSessions.claim(session),
     notify,
     push: browserPush,
   },

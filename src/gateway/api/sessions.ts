@@ -52,6 +52,7 @@ const currentAnswer = closed({
 });
 const deriveBody = closed(ownNames);
 const deriveAnswer = closed({ user: Type.String(), session: sessionName, secret: sessionSecret, token });
+const derivedParams = Type.Object({ session: sessionName });
 
 const path = '/api/v1/sessions';
 
@@ -79,6 +80,7 @@ export function addSessions(scope: FastifyInstance, resources: Resources): void 
   );
   addCurrent(scope, resources);
   addDerived(scope, resources);
+  addEndOfDerived(scope, resources);
 }
 
 function addCurrent(scope: FastifyInstance, resources: Resources): void {
@@ -146,6 +148,34 @@ function addDerived(scope: FastifyInstance, resources: Resources): void {
       if (answer.kind !== 'applied') throw received(answer);
       refreshCookie(resources, request, reply);
       return reply.code(201).send({ user: identity.name, ...own, token: bearerOf(own) });
+    },
+  );
+}
+
+function addEndOfDerived(scope: FastifyInstance, { authenticator, service, view }: Resources): void {
+  scope.delete<{ Params: Static<typeof derivedParams> }>(
+    `${path}/derived/:session`,
+    describe({
+      operationId: 'endDerivedSession',
+      needsScopeOf: 'derive-session',
+      tag: 'sessions',
+      summary: 'End a session that was derived from this one.',
+      description:
+        'For any other session, and for one that has ended, nothing happens and the answer is the same.',
+      params: derivedParams,
+      answers: { 204: nothing },
+    }),
+    async (request, reply) => {
+      const { session: own, identity } = authenticator.callerOf(request);
+      const { session } = request.params;
+      if (own !== null && view.session(session)?.parent === own) {
+        const context = new ConnectionContext(session, request.ip, { key: null });
+        context.identity = identity;
+        const answer = settled(await service.propose(context, { kind: 'logout' }));
+        // A concurrent request may have ended it.
+        if (answer.kind !== 'applied' && view.session(session) !== undefined) throw received(answer);
+      }
+      return reply.code(204).send();
     },
   );
 }

@@ -4,6 +4,8 @@ import { type ErrorCode, errorTable } from '../../base/errors.ts';
 import type { Success } from '../../protocol/operations.ts';
 import type { BrowserLogin, LoginResult, SignInProvider } from '../session/ports.ts';
 import { browserSecrets } from './ports.ts';
+import { openKeyValueStore } from './storage.ts';
+import { TabSessions } from './tab-sessions.ts';
 
 const root = '/api/v1';
 /** Timeouts. A login takes longer because of its password hash, a preview because of another server. */
@@ -15,6 +17,8 @@ type Answer =
   | Exclude<LoginResult, { readonly kind: 'logged-in' }>;
 
 type PreviewAnswer = Omit<Extract<Success, { readonly op: 'preview' }>, 'op'>;
+
+export const tabSessions = new TabSessions(openKeyValueStore(() => localStorage));
 
 export const browserLogin: BrowserLogin = {
   async register(user, password, extras) {
@@ -33,6 +37,7 @@ export const browserLogin: BrowserLogin = {
   },
 
   async logOut() {
+    tabSessions.forgetAll();
     const current = await ask('GET', '/sessions/current');
     if (current.kind !== 'fine') return current.kind === 'logged-out' ? 'logged-out' : 'unreachable';
     const answer = await ask('DELETE', '/sessions/current', undefined, current.body.csrfToken);
@@ -74,6 +79,9 @@ async function derive({ csrfToken }: Readonly<Record<string, unknown>>): Promise
   const names = { session: browserSecrets.hex(16), secret: browserSecrets.hex(32) };
   const answer = await ask('POST', '/sessions/derived', names, csrfToken);
   if (answer.kind !== 'fine') return answer;
+  void tabSessions.endAbandoned(async (id) => {
+    return (await ask('DELETE', `/sessions/derived/${id}`, undefined, csrfToken)).kind === 'fine';
+  });
   const session = { id: names.session, secret: names.secret };
   return { kind: 'logged-in', user: String(answer.body.user), session };
 }

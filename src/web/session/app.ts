@@ -238,8 +238,8 @@ export class App {
     if (chat !== this.#chat) return;
     const { session } = chat.client;
     const isNew = this.store.state.phase !== 'chat';
+    if (readSession(this.#ports.tab)?.id !== session.id) void this.#ports.claim(session.id);
     this.#storeSession({ ...session, user });
-    if (isNew) void this.#ports.claim(session.id);
     this.store.set({ phase: 'chat', me: user, loginReason: null });
     chat.start(user);
     if (isNew) void chat.notifier.updatePush();

@@ -227,3 +227,18 @@ t.test(
     t.equal((await call(three, 'GET', '/account', undefined, { cookie })).status, 200);
   },
 );
+
+t.test('sessions: only the parent ends a derived session by its id', async (t) => {
+  const [login, stranger] = [await page(t, 'tabby'), await page(t, 'tabby')];
+  const derive = () => call(one, 'POST', '/sessions/derived', {}, login);
+  const [closed, open] = [await derive(), await derive()];
+  const as = (tab: Answered) => ({ token: textOf(tab, 'token') });
+  const statusOf = async (caller: object) =>
+    (await call(three, 'GET', '/sessions/current', undefined, caller)).status;
+  const end = async (caller: object) =>
+    (await call(two, 'DELETE', `/sessions/derived/${textOf(closed, 'session')}`, undefined, caller)).status;
+  t.same([await end(stranger), await end(as(open)), await end({ cookie: login.cookie })], [204, 204, 403]);
+  t.equal(await statusOf(as(closed)), 200);
+  t.same(await Promise.all([end(login), end(login)]), [204, 204]);
+  t.same(await Promise.all([as(closed), as(open), login].map(statusOf)), [401, 200, 200]);
+});

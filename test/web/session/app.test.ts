@@ -29,6 +29,7 @@ class Browser {
   /** Answers requests for the browser login, as the node that served the page does. */
   loginResult: () => LoginResult = () => ({ kind: 'logged-out' });
   isClaimed = false;
+  readonly claims: string[] = [];
   /** Result of logging the browser out. */
   logoutResult: Awaited<ReturnType<BrowserLogin['logOut']>> = 'logged-out';
   #sockets: Socket[] = [];
@@ -60,7 +61,10 @@ class Browser {
         browserLogin: this.#browserLogin(),
         tab: this.tab,
         browser: this.storage,
-        claim: async () => !this.isClaimed,
+        claim: async (session) => {
+          this.claims.push(session);
+          return !this.isClaimed;
+        },
         push: { subscribe: async () => null, unsubscribe: async () => null },
         notify: ({ title, text }) => this.notices.push(`${title}: ${text}`),
       },
@@ -240,6 +244,20 @@ t.test('app: a duplicated tab gets its own session', async (t) => {
   await browser.clock.advance(500);
   t.equal(copy.store.state.phase, 'chat');
   t.not(copy.client.session.id, first.client.session.id);
+});
+
+t.test('app: a tab also claims the session that replaces an ended one', async (t) => {
+  const browser = new Browser();
+  const app = await browser.loggedIn();
+  const first = app.client.session.id;
+  await browser.clock.advance(60_000);
+  const derived = { id: 'd'.repeat(32), secret: 'e'.repeat(64) };
+  browser.cluster.sessions.set(derived.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
+  browser.loginResult = () => ({ kind: 'logged-in', user: 'ann', session: derived });
+  browser.cluster.sessions.delete(first);
+  void app.client.send('bob', 'finds the session gone');
+  await browser.clock.advance(1_000);
+  t.same(browser.claims, [first, derived.id]);
 });
 
 t.test('app: logout removes all data except the settings from the browser', async (t) => {

@@ -1,0 +1,53 @@
+import type { Page } from 'playwright-core';
+import t from 'tap';
+import { logInOn } from '../harness/chat-page.ts';
+import { NativeClient } from '../harness/native-client.ts';
+import { until } from '../harness/until.ts';
+import { inBrowser } from './support/browser-cluster.ts';
+
+/** Waits for the chat, and returns the tab's stored session. */
+async function sessionOf(page: Page): Promise<string> {
+  await page.getByRole('navigation', { name: 'Conversations' }).waitFor();
+  return page.evaluate<string>("sessionStorage.getItem('conclave.session')");
+}
+
+await inBrowser({ label: 'tabs', nodes: 1 }, async (env) => {
+  (await NativeClient.join(env.cluster.node(1).httpPort, 'ann')).close();
+
+  async function isValid(session: string): Promise<boolean> {
+    const { id, secret } = JSON.parse(session);
+    const headers = { authorization: `Bearer ${id}.${secret}` };
+    return (await fetch(env.url(1, '/api/v1/sessions/current'), { headers })).ok;
+  }
+
+  t.test('tabs: a new tab ends the session of a closed one, and of no open one', async (t) => {
+    const { page: first, errors } = await env.open(env.url(1));
+    await logInOn(first, 'ann', 'pw');
+    const locksAre = (count: number) =>
+      until(`${count} tabs hold a lock`, 10_000, async () => {
+        return (await first.evaluate('navigator.locks.query().then(({ held }) => held.length)')) === count;
+      });
+    const openTab = async (restored?: string): Promise<Page> => {
+      const page = await first.context().newPage();
+      if (restored !== undefined)
+        await page.addInitScript(`sessionStorage.setItem('conclave.session', '${restored}')`);
+      await page.goto(env.url(1));
+      return page;
+    };
+    const open = await sessionOf(first);
+    const second = await openTab();
+    const closed = await sessionOf(second);
+    await locksAre(2);
+    await second.close();
+    await locksAre(1);
+    await first.reload();
+    t.equal(await sessionOf(first), open);
+    t.ok(await isValid(closed), 'a reload ends nothing');
+
+    const third = await sessionOf(await openTab());
+    await until('the session has ended', 10_000, async () => !(await isValid(closed)));
+    t.same([await isValid(open), await isValid(third)], [true, true]);
+    t.ok(await isValid(await sessionOf(await openTab(closed))), 'the restored tab is logged in');
+    t.same(errors, []);
+  });
+});
