@@ -1,7 +1,7 @@
 /**
  * Defers events that concern a whole crowd, so that other messages do not wait behind thousands of writes. A reader gets them before its next
- * other message, or in a round through all readers. The round is fast for messages, edits and deletions, and slow for reactions and changes of
- * people, of which only the newest about each subject is sent.
+ * other message, or in a round through all readers. The round is fast for messages, edits and deletions, and slow for reactions, pins and changes of
+ * people and groups, of which only the newest about each subject is sent.
  */
 import type { Clock, Timer } from '../base/clock.ts';
 import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
@@ -10,7 +10,7 @@ import type { AccountId, ChatEvent, ConversationId } from '../chat/vocabulary/ty
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 
-/** Minimum number of readers on the node, and of members in the conversation. `notices`: reactions and changes of people. */
+/** Minimum number of readers on the node, and of members in the conversation. `notices`: the events of a slow round. */
 export const crowdReaders = { notices: 512, messages: 2_048 };
 /** Further events are not deferred. */
 export const maxDeferredEvents = { all: 2_048, urgent: 256 };
@@ -79,16 +79,7 @@ export class DeferredEvents {
       return null;
     if (event.kind === 'message') return this.#deferMessage(event);
     if (event.kind === 'amended') return this.#deferAmendment(event);
-    if (event.kind !== 'changed' || event.change.what !== 'person') return null;
-    const { change } = event;
-    this.#add({
-      subject: `${change.account}`,
-      concerns: () => true,
-      deliver(reader, isSuperseded) {
-        if (!isSuperseded) reader.changed(change);
-      },
-    });
-    return change.account;
+    return event.kind === 'changed' ? this.#deferChange(event.change) : null;
   }
 
   /** Call it before giving the reader a later event: its cursor must not pass a deferred one. False if none concerned it. */
@@ -137,6 +128,24 @@ export class DeferredEvents {
       deliver: (reader, isSuperseded) => reader.amended(isSuperseded ? superseded : push),
     });
     return by;
+  }
+
+  #deferChange(change: StateChange): AccountId | null {
+    const deliver: DeferredEvent['deliver'] = (reader, isSuperseded) => {
+      if (!isSuperseded) reader.changed(change);
+    };
+    if (change.what === 'person') {
+      this.#add({ subject: `${change.account}`, concerns: () => true, deliver });
+      return change.account;
+    }
+    if (!('by' in change) || !this.#isCrowded(change.conversation, crowdReaders.notices)) return null;
+    const id = change.conversation;
+    this.#add({
+      subject: `${id} ${change.what} ${change.what === 'pin' ? change.sequence : change.field}`,
+      concerns: (account) => this.#view.conversation(id)?.includes(account) === true,
+      deliver,
+    });
+    return change.by;
   }
 
   #takesUrgent(id: ConversationId): boolean {

@@ -181,7 +181,7 @@ export class Hub {
         });
         return;
       case 'changed':
-        for (const reader of this.#audience.of(event)) reader.changed(event.change);
+        for (const reader of this.#audience.of(event)) this.#deliverChange(reader, event.change);
         return;
       case 'cursor-advanced':
         this.#notifyAdvanced(event.advance);
@@ -262,6 +262,12 @@ export class Hub {
     reader.group(event);
   }
 
+  /** After the deferred ones, which it may undo. */
+  #deliverChange(reader: Subscriber, change: StateChange): void {
+    if ('by' in change) this.#deferred.deliverTo(reader);
+    reader.changed(change);
+  }
+
   #isLarge(event: ChatEvent): boolean {
     return this.#subscribers.size > sliceReaders && this.#audience.of(event).length > sliceReaders;
   }
@@ -324,7 +330,11 @@ export class Hub {
       else if (event.kind === 'amended')
         this.#deliverAmended(event, (readers, deliver) => this.#deliverSlice(readers, deliver, 0));
       else if (event.kind === 'changed')
-        this.#deliverSlice(this.#audience.of(event), (reader) => reader.changed(event.change), 0);
+        this.#deliverSlice(
+          this.#audience.of(event),
+          (reader) => this.#deliverChange(reader, event.change),
+          0,
+        );
       else if ('group' in event)
         this.#deliverSlice(
           this.#audience.ofGroupEvent(event),

@@ -33,7 +33,10 @@ async function announced(crowdSize: number, to = group) {
         caughtUp: () => undefined,
         cut: note,
       },
-      hints: { changed: ({ what }) => note(what), group: ({ kind }) => note(kind) },
+      hints: {
+        changed: (change) => note(change.what === 'pin' && !change.pinned ? 'unpin' : change.what),
+        group: ({ kind }) => note(kind),
+      },
       accountDeleted: () => undefined,
     });
     return seen;
@@ -84,6 +87,32 @@ t.test('deferred events: they come before a later message or edit, which does no
   world.append(ann, { kind: 'edit-message', message, text: 'corrected' });
   await settled();
   t.same(readers.cleo, ['a', 'direct', 'ab', 'to all', 'abc', 'edit']);
+});
+
+t.test('deferred events: the members of a crowded group get its newest pins and topic later', async (t) => {
+  const { world, ann, message, settled, listen, readers } = await announced(crowdReaders.notices);
+  world.append(null, { kind: 'register', name: 'dan', passwordHash: 'x' });
+  await settled();
+  const [author, dan] = [listen(ann), listen(world.engine.machine.accountByName('dan')?.id ?? 0)];
+  for (const pinned of [true, false]) {
+    world.append(ann, { kind: 'pin', message, pinned });
+    world.append(ann, { kind: 'describe-group', name: group.slice(1), topic: `${pinned}` });
+    await settled();
+  }
+  t.same([author, readers.cleo], [['pin', 'group', 'unpin', 'group'], []]);
+  await world.clock.advance(roundMs);
+  t.same([readers.cleo, dan], [['unpin', 'group'], []]);
+});
+
+t.test('deferred events: a pin that cannot be deferred does not overtake one that is', async (t) => {
+  const { world, ann, bob, message, settled, readers } = await announced(crowdReaders.notices);
+  world.append(ann, { kind: 'pin', message, pinned: true });
+  for (let count = 1; count < maxDeferredEvents.all; count++)
+    world.append(bob, { kind: 'set-status', text: `${count}` });
+  world.append(ann, { kind: 'pin', message, pinned: false });
+  await settled();
+  await world.clock.advance(roundMs);
+  t.same(readers.cleo, ['pin', 'person', 'unpin']);
 });
 
 t.test('deferred events: somebody outside the group gets none of its reactions', async (t) => {
