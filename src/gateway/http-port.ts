@@ -23,6 +23,7 @@ import { TrustedProxies } from './connections/trusted-proxies.ts';
 import { asksForWebSocket, separateWebSockets } from './connections/upgrade-requests.ts';
 import { showsPageCookie } from './http/cookies.ts';
 import { HttpConnections } from './http/http-connections.ts';
+import { closePipelinedResponses } from './http/pipelined-responses.ts';
 import { sendProblem } from './http/problems.ts';
 import { logRequests, requestIdOf } from './http/request-log.ts';
 import { readStrictJson, requireUnicodeQueries } from './http/request-text.ts';
@@ -172,6 +173,7 @@ function createApp({ tls, counters, connectionsPerAddress, refusals, ...options 
     return secure;
   };
   const app = create();
+  closePipelinedResponses(app.server);
   const event = tls === null ? 'connection' : 'secureConnection';
   const connections = new HttpConnections(app.server, event, bounds, guards);
   if (!proxies.isEmpty) resolveClientAddresses(app, proxies, connections);

@@ -31,11 +31,11 @@ export class ConcurrencyLimit {
   }
 
   /** Released when the response closes. False at the limit. */
-  acquireFor(account: AccountId, response: Pick<ServerResponse, 'closed' | 'once'>): boolean {
+  acquireFor(account: AccountId, response: Pick<ServerResponse, 'destroyed' | 'once'>): boolean {
     const release = this.acquire(account);
     if (release === null) return false;
     // The client may have gone during authentication, in which case there is no further event.
-    if (response.closed) release();
+    if (response.destroyed) release();
     else response.once('close', release);
     return true;
   }
