@@ -76,10 +76,12 @@ export class HttpConnections {
     // The event comes again when a connection continues after a refused upgrade.
     if (this.#sockets.has(socket)) return;
     const { counters, proxies } = this.#guards;
-    const address = socket.remoteAddress ?? '';
+    const address = socket.remoteAddress;
+    // A connection that is already reset has no address, but its requests could still be read.
+    const isGone = this.#isOver || address === undefined;
     const isFull = this.#sockets.size >= this.#bounds.total;
     if (isFull) counters.connectionsRefused += 1;
-    if (this.#isOver || isFull || !(proxies.trusts(address) || this.#count(socket, address))) {
+    if (isGone || isFull || !(proxies.trusts(address) || this.#count(socket, address))) {
       socket.destroy();
       return;
     }

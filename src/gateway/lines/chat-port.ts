@@ -93,8 +93,9 @@ export class ChatPort {
 
   #accept(socket: Socket): void {
     const { counters, upgrades } = this.#options;
-    // Its TLS handshake ended after this port closed.
-    if (!this.#server.listening) {
+    const address = socket.remoteAddress;
+    // Its TLS handshake ended after this port closed. Or it is already reset, and its lines would escape the limits of its address.
+    if (!this.#server.listening || address === undefined) {
       socket.destroy();
       return;
     }
@@ -107,13 +108,12 @@ export class ChatPort {
       counters.chatConnections -= 1;
       this.#undetected.delete(socket);
     });
-    const address = socket.remoteAddress ?? null;
     if (upgrades === null) {
       this.#admit(socket, address, (admission) => this.#speakLines(socket, admission));
       return;
     }
     this.#undetected.add(socket);
-    if (address !== null && this.#proxies.trusts(address)) {
+    if (this.#proxies.trusts(address)) {
       // The client's address is in the upgrade request.
       upgrades.detect(socket, {
         lines: () => this.#admit(socket, address, (admission) => this.#speakLines(socket, admission)),
@@ -131,7 +131,7 @@ export class ChatPort {
     );
   }
 
-  #admit(socket: Socket, address: string | null, admitted: (admission: Admission) => void): void {
+  #admit(socket: Socket, address: string, admitted: (admission: Admission) => void): void {
     const admission = this.#options.addresses.open(address, false);
     if (admission.kind === 'refused') {
       this.#refuse(socket, 'RATE_LIMITED', admission.limit);
@@ -158,7 +158,7 @@ export class ChatPort {
     this.#speak(socket, new SocketLines(socket), admission);
   }
 
-  #speakFrames(frames: WebSocket, socket: Socket, address: string | null, admission: Admission): void {
+  #speakFrames(frames: WebSocket, socket: Socket, address: string, admission: Admission): void {
     this.#speak(socket, new FrameLines(frames, socket, this.#options.clock, address), admission);
   }
 

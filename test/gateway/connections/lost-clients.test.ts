@@ -1,6 +1,10 @@
 /** A client that is gone leaves nothing behind, however its connection ended. */
+
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import t, { type Test } from 'tap';
+import { silentLogger } from '../../../src/base/logger.ts';
 import { Watchers } from '../../../src/delivery/watchers.ts';
 import { keepAliveMs } from '../../../src/gateway/connections/listen.ts';
 import { silenceCheckMs } from '../../../src/gateway/native/silence-watch.ts';
@@ -9,6 +13,7 @@ import { LineClient } from '../../harness/line-client.ts';
 import { NativeClient } from '../../harness/native-client.ts';
 import { until } from '../../harness/until.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
+import { join } from '../api/support/http-caller.ts';
 
 async function startNode(t: Test, more = {}) {
   const { nodes, stop } = await startNodes(1, {}, more);
@@ -74,8 +79,8 @@ t.test('lost clients: a connection that closes during `watch` does not become a 
 t.test('lost clients: one that pings goes offline when it no longer answers', async (t) => {
   const clock = new VirtualClock();
   const { node, online } = await startNode(t, { clock });
-  const join = (name: string) => NativeClient.join(node.httpPort, name);
-  const [asleep, quiet, script] = [await join('asleep'), await join('quiet'), await join('script')];
+  const enter = (name: string) => NativeClient.join(node.httpPort, name);
+  const [asleep, quiet, script] = [await enter('asleep'), await enter('quiet'), await enter('script')];
   for (const client of [asleep, quiet]) {
     client.send({ op: 'ping' });
     await client.next(({ ev }) => ev === 'pong');
@@ -90,6 +95,40 @@ t.test('lost clients: one that pings goes offline when it no longer answers', as
   asleep.resume();
   script.resume();
   t.equal((await asleep.closed()).reason, 'IDLE');
+});
+
+t.test(
+  'lost clients: a stream of events that waited behind another response ends with its connection',
+  async (t) => {
+    const { node, online } = await startNode(t);
+    const tokens = [await join(node, 'ann'), await join(node, 'bob')];
+    const socket = connect(node.httpPort, '127.0.0.1');
+    for (const token of tokens)
+      socket.write(`GET /api/v1/events HTTP/1.1\r\nhost: x\r\nauthorization: Bearer ${token}\r\n\r\n`);
+    await until('both are online', 10_000, async () => (await online()).length === 3);
+    socket.destroy();
+    await until('the first is offline', 10_000, async () => !(await online()).includes('ann'));
+    t.same(await online(), ['observer']);
+  },
+);
+
+/** Blocks this process, so that the node accepts the connection only after its reset. */
+function sendAndReset(port: number, text: string): void {
+  const program = `const socket = net.connect(${port}, '127.0.0.1');
+    socket.write(${JSON.stringify(text)}, () => socket.resetAndDestroy());`;
+  const { status, stderr } = spawnSync(process.execPath, ['-e', program], { env: {} });
+  if (status !== 0) throw new Error(String(stderr));
+}
+
+t.test('lost clients: nothing is read from a connection that was reset before it was accepted', async (t) => {
+  const errors: unknown[] = [];
+  const logger = { ...silentLogger, error: (fields: unknown) => errors.push(fields) };
+  const { node } = await startNode(t, { logger });
+  sendAndReset(node.chatPort, '1|ann|pw\n');
+  sendAndReset(node.httpPort, 'GET /api/v1/users HTTP/1.1\r\nhost: x\r\n\r\n');
+  t.match(await (await LineClient.open(node.chatPort)).ask('1|ann|pw'), /^New account created/);
+  t.equal((await fetch(`http://127.0.0.1:${node.httpPort}/api/v1/users`)).status, 200);
+  t.same(errors, []);
 });
 
 /** Milliseconds until the keepalive probe of a connection to the port, from the kernel's table; null without one. */
