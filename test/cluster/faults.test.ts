@@ -41,6 +41,7 @@ t.test('kill: no acknowledged message is lost when the leader is killed twice', 
   const report = await runDrill(cluster, { kills: 2, rate, writers, seed, label: 'kill' });
   t.same(report.failures, []);
   t.match(report, { kills: 2, lost: 0, duplicated: 0, reordered: 0, unknown: 0, rejected: 0 });
+  t.ok(report.longestFailoverMs > 0 && report.longestFailoverMs <= report.maxMs);
   t.comment(`outages ${report.outagesMs.join(' ms, ')} ms`);
 });
 

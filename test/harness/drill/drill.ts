@@ -49,6 +49,8 @@ export interface DrillReport {
   readonly maxMs: number;
   /** The same for the whole run, including restarts. */
   readonly longestGapMs: number;
+  /** The same only until every writer was served again. A longer outage has another cause than the election, such as a stalled disk. */
+  readonly longestFailoverMs: number;
   readonly watcherReconnections: number;
   /** All failures; empty after a successful drill. */
   readonly failures: readonly string[];
@@ -56,7 +58,9 @@ export interface DrillReport {
 
 interface Kill {
   readonly atMs: number;
-  /** When every writer was served again and the victim had been dead long enough: its restart does not count as part of the outage. */
+  /** When every writer was served again. */
+  readonly servedMs: number;
+  /** When the victim had also been dead long enough: its restart does not count as part of the outage. */
   readonly overMs: number;
 }
 
@@ -105,9 +109,10 @@ async function killLeader(cluster: RealCluster, stage: LoadContext, killing: Kil
     const restDown = delay(between(random, downMs));
     // A single node has no successor, so the outage lasts until it has restarted.
     const restarted = cluster.nodes.length > 1 ? null : restDown.then(revive);
-    await Promise.all([stage.goesOn(atMs), restDown, restarted]);
+    const served = stage.goesOn(atMs).then(() => performance.now());
+    const [servedMs] = await Promise.all([served, restDown, restarted]);
     const overMs = performance.now();
-    kills.push({ atMs, overMs });
+    kills.push({ atMs, servedMs, overMs });
     if (restarted === null) await revive();
     // Asked only now: polling the nodes during the election would lengthen it.
     const successor = await cluster.leader(victim.term, recoveryMs);
@@ -153,6 +158,9 @@ function report(
     p50Ms: quantile(outagesMs, 0.5),
     maxMs: quantile(outagesMs, 1),
     longestGapMs: round(longestGap(times)),
+    longestFailoverMs: round(
+      Math.max(0, ...kills.map((kill) => worstGapMs(times, kill.atMs, kill.servedMs))),
+    ),
     watcherReconnections: cast.watchers.reduce((sum, watcher) => sum + watcher.reconnections, 0),
     failures,
   };
