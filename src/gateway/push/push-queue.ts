@@ -1,3 +1,4 @@
+import { isGroupAddress } from '../../base/addresses.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
@@ -23,8 +24,8 @@ export class PushQueue {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #pending = new Map<string, Pending>();
-  /** Keys by account. Accounts take turns. */
-  readonly #due = new Map<AccountId, string[]>();
+  /** Keys by account. Accounts take turns; a flush puts the oldest direct message of each first, since an `@all` takes long. */
+  #due = new Map<AccountId, string[]>();
   /** One request for each account, so that nobody's slow endpoints delay the others. */
   readonly #busy = new Set<AccountId>();
   #dropped = 0;
@@ -59,13 +60,19 @@ export class PushQueue {
     this.#dropped = 0;
     const nowMs = this.#clock.monotonicMs();
     for (const keys of this.#due.values()) keys.length = 0;
+    const first = new Map<AccountId, string[]>();
     for (const [key, { dueMs, notification }] of this.#pending) {
       if (dueMs > nowMs) continue;
       const { account } = notification.subscription;
       const keys = this.#due.get(account) ?? [];
-      keys.push(key);
       this.#due.set(account, keys);
+      if (isGroupAddress(notification.message.to) || first.has(account)) keys.push(key);
+      else {
+        keys.unshift(key);
+        first.set(account, keys);
+      }
     }
+    if (first.size > 0) this.#due = new Map([...first, ...this.#due]);
     this.#work();
   }
 

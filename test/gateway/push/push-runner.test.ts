@@ -313,3 +313,17 @@ t.test('sender: fits the longest message, and tells the answers of the service a
     'another cluster key',
   );
 });
+
+t.test('push: a direct message does not wait behind an @all', async (t) => {
+  const scene = new Scene();
+  scene.crowd(400);
+  scene.outcome = () => new Promise((resolve) => scene.clock.after(1_000, () => resolve({ kind: 'done' })));
+  scene.say('#lobby', '@all');
+  const early = await scene.take(4_000);
+  scene.say('p399', 'urgent');
+  const next = await scene.take();
+  t.ok(next.includes('p399: urgent'));
+  const rest = await scene.take(60_000);
+  t.ok(rest.length > 200, 'most of the @all came after it');
+  t.equal(new Set([...early, ...next, ...rest]).size, 402, 'the crowd, bob and the direct message');
+});
