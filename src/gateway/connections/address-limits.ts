@@ -139,8 +139,9 @@ export class AddressLimits {
         return limit;
       },
       loggedIn: () => {
-        // A successful login forgives one typing error.
-        if (state === 'open') usage.failed.pop();
+        // A successful login forgives one typing error. A browser logs in over HTTP, and then resumes its session.
+        const isBlocked = isReached(usage.failed.length, this.#bounds.newConnectionsPerAddress);
+        if (state === 'open' || (state === 'resuming' && !isBlocked)) usage.failed.pop();
         become('logged-in');
       },
       closed: () => become('closed'),

@@ -109,3 +109,13 @@ t.test(
     t.match(await bob.query({ op: 'profile' }), { value: { user: 'bob' } });
   },
 );
+
+t.test('shared addresses: a resumed session takes back a failed login, but lifts no block', async (t) => {
+  const addresses = new AddressLimits(new VirtualClock(), { ...bounds, newConnectionsPerAddress: 2 });
+  const limitAfter = (failures: number) => {
+    for (let count = 0; count < failures; count++) addresses.failed(office);
+    addresses.open(office, true).loggedIn();
+    return addresses.open(office, false).limit;
+  };
+  t.same([1, 1, 1, 2].map(limitAfter), [null, null, null, 'newConnectionsPerAddress']);
+});
