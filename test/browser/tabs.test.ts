@@ -23,10 +23,8 @@ await inBrowser({ label: 'tabs', nodes: 1 }, async (env) => {
   t.test('tabs: a new tab ends the session of a closed one, and of no open one', async (t) => {
     const { page: first, errors } = await env.open(env.url(1));
     await logInOn(first, 'ann', 'pw');
-    const locksAre = (count: number) =>
-      until(`${count} tabs hold a lock`, 10_000, async () => {
-        return (await first.evaluate('navigator.locks.query().then(({ held }) => held.length)')) === count;
-      });
+    const waitFor = (what: string, script: string) =>
+      until(what, 10_000, () => first.evaluate<boolean>(script));
     const openTab = async (restored?: string): Promise<Page> => {
       const page = await first.context().newPage();
       if (restored !== undefined)
@@ -37,9 +35,9 @@ await inBrowser({ label: 'tabs', nodes: 1 }, async (env) => {
     const open = await sessionOf(first);
     const second = await openTab();
     const closed = await sessionOf(second);
-    await locksAre(2);
+    await waitFor('the tab is recorded', `'conclave.tab.${JSON.parse(closed).id}' in localStorage`);
     await second.close();
-    await locksAre(1);
+    await waitFor('its lock is free', 'navigator.locks.query().then(({ held }) => held.length === 1)');
     await first.reload();
     t.equal(await sessionOf(first), open);
     t.ok(await isValid(closed), 'a reload ends nothing');

@@ -8,7 +8,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import type { Presence } from '../../delivery/presence.ts';
 
 /** Fewer are not announced: they fit the limit of any address. So the note of a full node has at most 2,500 entries. */
-export const minSharingClients = 8;
+const minSharingClients = 8;
 export const announceMs = 1_000;
 /** How long a note counts. The clients of a node that has failed must get in for as long as they take to return. */
 export const noteLifetimeMs = 5 * 60_000;
