@@ -85,7 +85,12 @@ t.test('accounts: users read and change their profile, password and sessions', a
     'possibly an older state',
   );
   t.match(await ann.get('currentSession'), { user: 'ann', via: 'bearer' });
-  t.match(await ann.get('deriveSession', { body: {} }), { user: 'ann' });
+  const derived = await ann.get('deriveSession', { body: {} });
+  t.match(derived, { user: 'ann' });
+  await ann.get('endDerivedSession', { params: { session: String(derived.session) } });
+  const tab = person('ann');
+  tab.token = String(derived.token);
+  t.equal((await tab.ask('currentSession')).status, 401);
   await ann.get('changePassword', { body: { current: 'pw', password: 'pw2' } });
   t.equal((await ann.ask('changePassword', { body: { current: 'pw', password: 'x' } })).json.code, 'DENIED');
   const going = await person('going').join();
