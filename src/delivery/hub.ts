@@ -262,7 +262,7 @@ export class Hub {
     reader.group(event);
   }
 
-  /** After the deferred ones, which it may undo. */
+  /** Delivers deferred events before a change of a conversation: an unpin must not overtake its pin. */
   #deliverChange(reader: Subscriber, change: StateChange): void {
     if ('by' in change) this.#deferred.deliverTo(reader);
     reader.changed(change);

@@ -102,7 +102,7 @@ export class AddressLimits {
     return this.#usages.size;
   }
 
-  /** The limit that another connection without a login would pass. */
+  /** The limit that another connection without a login would exceed, or null. */
   #limitOf({ open, failed }: Pick<Usage, 'open' | 'failed'>): LimitKey | null {
     if (isReached(open, this.#bounds.connectionsPerAddress)) return 'connectionsPerAddress';
     return isReached(failed.length, this.#bounds.newConnectionsPerAddress)

@@ -1,6 +1,6 @@
 /**
  * Tells the other nodes from which addresses many clients are logged in here, as from an office behind one router. Each of them opens a
- * standby connection to another node, and shows its session there only in a failover.
+ * standby connection to another node, and authenticates there only in a failover.
  */
 import { type Static, Type } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
@@ -10,7 +10,7 @@ import type { Presence } from '../../delivery/presence.ts';
 /** Fewer are not announced: they fit the limit of any address. So the note of a full node has at most 2,500 entries. */
 const minSharingClients = 8;
 export const announceMs = 1_000;
-/** How long a note counts. The clients of a node that has failed must get in for as long as they take to return. */
+/** How long a note is valid. Long enough for all clients of a failed node to reconnect. */
 export const noteLifetimeMs = 5 * 60_000;
 
 const noteSchema = Type.Object({

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 
 /**
  * Makes every response emit `close`. Node.js omits it for one that waits behind another when their connection ends, and whatever the request
- * holds, such as a place among the downloads, would never be released.
+ * holds, such as a download slot, would never be released.
  */
 export function closePipelinedResponses(server: Pick<Server, 'prependListener'>): void {
   const waitingBySocket = new WeakMap<Socket, Set<ServerResponse>>();

@@ -49,7 +49,7 @@ export interface DrillReport {
   readonly maxMs: number;
   /** The same for the whole run, including restarts. */
   readonly longestGapMs: number;
-  /** The same only until every writer was served again. A longer outage has another cause than the election, such as a stalled disk. */
+  /** The longest gap between a kill and the time when every writer was served again. Unlike `maxMs`, it excludes later stalls. */
   readonly longestFailoverMs: number;
   readonly watcherReconnections: number;
   /** All failures; empty after a successful drill. */
