@@ -26,6 +26,8 @@ export class MemoryNetwork {
   readonly #silenced = new Set<string>();
   readonly #cut = new Set<string>();
   readonly #disconnected = new Set<string>();
+  /** One way, for frames and for the end of a link. */
+  latencyMs: (from: number, to: number) => number = () => LATENCY_MS;
   /** Prevents snapshot transfers. */
   blocksStreams = false;
   /** Awaited before each chunk of a snapshot. */
@@ -194,7 +196,7 @@ export class MemoryTransport implements PeerTransport {
       this.#links.delete(other);
       const transport = this.#network.transports.get(other);
       const life = transport?.linkNumber(this.identity.node);
-      this.#network.clock.after(LATENCY_MS, () => {
+      this.#network.clock.after(this.#network.latencyMs(this.identity.node, other), () => {
         if (transport?.linkNumber(this.identity.node) === life) transport?.unlink(this.identity.node);
       });
     }
@@ -227,7 +229,7 @@ export class MemoryTransport implements PeerTransport {
     const to = this.#network.transports.get(node);
     const copy = frame.slice();
     if (!this.#network.filter(this.identity.node, node, lane, copy)) return true;
-    this.#network.clock.after(LATENCY_MS, () => {
+    this.#network.clock.after(this.#network.latencyMs(this.identity.node, node), () => {
       if (this.#links.get(node) !== life || to === undefined || !to.running) return;
       if (this.#network.passes(this.identity.node, node)) to.receive(this.identity, lane, copy);
     });

@@ -74,3 +74,21 @@ t.test('failover: one election replaces a leader that falls silent, within 470 m
     await cluster.stopAll();
   }
 });
+
+t.test(
+  'failover: between distant nodes, one election replaces a killed leader within three round trips',
+  async (t) => {
+    for (const roundTripMs of [90, 200]) {
+      for (let seed = 1; seed <= 8; seed++) {
+        const cluster = await TestCluster.led(3, {}, seed);
+        cluster.network.latencyMs = () => roundTripMs / 2;
+        await cluster.propose(cluster.led.id, 'last');
+        const { term } = cluster.led.engine.status();
+        cluster.crash(cluster.led.id);
+        await cluster.clock.advance(3 * roundTripMs);
+        t.equal(cluster.leader?.engine.status().term, term + 1, `${roundTripMs} ms, seed ${seed}`);
+        await cluster.stopAll();
+      }
+    }
+  },
+);

@@ -13,6 +13,8 @@ const YIELD_TO_PRE_VOTE_MS = 20;
 const YIELD_TO_VOTE_MS = 60;
 const SPLIT_MIN_MS = 5;
 const SPLIT_SPREAD_MS = 20;
+/** Another candidate is first heard half a round trip into an election, and needs a whole one for its next step. */
+const YIELD_FACTOR = 3;
 /** Election timeouts after which a silent leader counts as lost. The core waits for between one and two. */
 const SILENT_TIMEOUTS = 1.5;
 
@@ -36,6 +38,8 @@ export class ElectionHints {
   readonly #options: ElectionHintsOptions;
   #timer: Timer | null = null;
   #endMs = 0;
+  /** When the election began; null while there is a leader. */
+  #startMs: number | null = null;
   #isVoteSplit = false;
   /** The last known leader, and the ticks since it was heard. */
   #leader: MemberId = NONE;
@@ -53,6 +57,7 @@ export class ElectionHints {
 
   /** There may be a majority now. */
   linkUp(): void {
+    this.#startMs = null;
     if (this.#options.driver.status().leader === NONE)
       this.#begin(1 + this.#options.random.below(FIRST_DELAY_MS));
   }
@@ -62,7 +67,9 @@ export class ElectionHints {
   }
 
   tick(): void {
-    const { self, timings, driver } = this.#options;
+    const { self, clock, timings, driver } = this.#options;
+    // The core's timeout begins elections too.
+    if (driver.status().leader === NONE) this.#startMs ??= clock.monotonicMs();
     if (this.#leader === NONE || this.#leader === self) return;
     const isOverdue = ++this.#silentTicks === Math.ceil(SILENT_TIMEOUTS * timings.electionTicks);
     if (isOverdue && [NONE, this.#leader].includes(driver.status().leader)) this.#replace(this.#leader);
@@ -89,7 +96,7 @@ export class ElectionHints {
       // The votes may be split, so campaign again soon instead of after the timeout.
       this.#isVoteSplit = true;
       this.#prolong();
-      this.#after(SPLIT_MIN_MS + random.below(SPLIT_SPREAD_MS + 1));
+      this.#after(SPLIT_MIN_MS + random.below(this.#stretch(SPLIT_SPREAD_MS) + 1));
     }
   }
 
@@ -98,6 +105,7 @@ export class ElectionHints {
     this.#timer = null;
     this.#isVoteSplit = false;
     this.#isGivingWay = false;
+    this.#startMs = null;
     this.#leader = leader;
     this.#silentTicks = 0;
   }
@@ -123,7 +131,14 @@ export class ElectionHints {
     } else if (this.#timer === null || role === 'candidate') return;
     const yieldMs = isPreVote ? YIELD_TO_PRE_VOTE_MS : YIELD_TO_VOTE_MS;
     // A candidate with an older log will not get this node's vote, so there is no reason to wait for it.
-    this.#after(isBehind ? 0 : yieldMs + random.below(STEP_SPREAD_MS + 1));
+    this.#after(isBehind ? 0 : this.#stretch(yieldMs, YIELD_FACTOR) + random.below(STEP_SPREAD_MS + 1));
+  }
+
+  /** Distant voters need longer delays: at least `factor` times the duration of the election so far, up to the election timeout. */
+  #stretch(delayMs: number, factor = 1): number {
+    const { clock, timings } = this.#options;
+    const elapsedMs = this.#startMs === null ? 0 : Math.ceil(clock.monotonicMs() - this.#startMs);
+    return Math.max(delayMs, Math.min(factor * elapsedMs, timings.tickMs * timings.electionTicks));
   }
 
   /** All voters notice the loss at about the same time, and campaign in the order of their ids. */
@@ -135,8 +150,9 @@ export class ElectionHints {
   }
 
   #begin(delayMs: number): void {
-    const { self, voters } = this.#options;
+    const { self, clock, voters } = this.#options;
     if (!voters().includes(self)) return;
+    this.#startMs ??= clock.monotonicMs();
     this.#prolong();
     if (this.#timer === null) this.#after(delayMs);
   }
