@@ -22,6 +22,8 @@ import type { SharedReads } from './shared-reads.ts';
 export const backlogMessages = 4_096;
 /** Disconnects a client that accepts nothing from a full window for this long. */
 export const stallMs = 1_000;
+/** The same until it has taken what it missed. A slow network needs many seconds for a window, and a new connection would fare no better. */
+export const catchUpStallMs = 60_000;
 const pauseMs = 5;
 
 export interface OutboxPorts {
@@ -77,6 +79,8 @@ export class Outbox implements Subscriber {
   #reading = false;
   /** The sink is accepting a message: `taken` must not start the next one. */
   #isDelivering = false;
+  /** The window was empty after the first catch-up. */
+  #isLive = false;
   #closed = false;
   #stall: Timer | null = null;
   /** Resumes reading from the store when the window has room or the outbox closes. */
@@ -274,9 +278,11 @@ export class Outbox implements Subscriber {
 
   /** Runs while the window is full and something waits behind it. */
   #watchStall(): void {
+    this.#isLive ||= !this.#behind && this.#window === 0;
     const stuck = this.#window >= limits.outboxBytes && (this.#behind || this.#waiting() > 0);
     if (!stuck || this.#stall !== null || this.#closed) return;
-    this.#stall = this.#ports.clock.after(this.#sink.stallMs ?? stallMs, () => this.#cut('SLOW_READER'));
+    const limitMs = this.#isLive ? (this.#sink.stallMs ?? stallMs) : catchUpStallMs;
+    this.#stall = this.#ports.clock.after(limitMs, () => this.#cut('SLOW_READER'));
   }
 
   #cut(code: ErrorCode, cause?: unknown): void {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
-import { Outbox, stallMs } from '../../src/delivery/outbox.ts';
+import { catchUpStallMs, Outbox, stallMs } from '../../src/delivery/outbox.ts';
 import { SharedReads } from '../../src/delivery/shared-reads.ts';
 import type { StateStore } from '../../src/store/state-store.ts';
 import { textOf } from '../chat/support/world.ts';
@@ -117,12 +117,13 @@ t.test('outbox: a reader is told once that it caught up, with the applied index'
 
 t.test('outbox: a reader that takes nothing is disconnected after stallMs, a slow one is not', async (t) => {
   const world = new World();
-  for (let at = 0; at < 40; at++) world.send(1, 0, 'x');
-  world.apply();
   const stalled = new Reader(world, world.accounts[0] ?? 0);
   const slow = new Reader(world, world.accounts[0] ?? 0);
   stalled.open();
   slow.open();
+  await settle();
+  for (let at = 0; at < 40; at++) world.send(1, 0, 'x');
+  world.apply();
   for (let round = 0; round < 40; round++) {
     await world.clock.advance(stallMs - 100);
     slow.take(1);
@@ -130,6 +131,24 @@ t.test('outbox: a reader that takes nothing is disconnected after stallMs, a slo
   t.same(stalled.cuts, ['SLOW_READER']);
   t.same(slow.cuts, []);
   t.equal(slow.seen.length, 40);
+});
+
+t.test('outbox: a reader has more time for what it missed, and for what arrives meanwhile', async (t) => {
+  const world = new World();
+  for (let at = 0; at < 10; at++) world.send(1, 0, 'missed');
+  world.apply();
+  const stalled = new Reader(world, world.accounts[0] ?? 0);
+  const slow = new Reader(world, world.accounts[0] ?? 0);
+  stalled.open();
+  slow.open();
+  await settle();
+  for (let at = 0; at < 10; at++) world.send(1, 0, 'new');
+  world.apply();
+  for (let round = 0; round < 20; round++) {
+    await world.clock.advance(catchUpStallMs - 100);
+    slow.take(1);
+  }
+  t.same([stalled.cuts, slow.cuts, slow.seen.length], [['SLOW_READER'], [], 20]);
 });
 
 t.test('outbox: a reader with a full window stays connected if no more messages wait', async (t) => {
