@@ -5,7 +5,7 @@ import type { ConnectorHost } from './connector-host.ts';
 import type { Link } from './link.ts';
 import type { Server, ServerPool } from './server-pool.ts';
 import type { Standby } from './standby.ts';
-import { returnDelayMs } from './timings.ts';
+import { returnDelayMs, timings } from './timings.ts';
 
 export interface CandidateOptions {
   readonly pool: ServerPool;
@@ -13,7 +13,7 @@ export interface CandidateOptions {
   readonly random: Random;
   readonly standby: Standby;
   readonly host: ConnectorHost;
-  readonly dial: (server: Server) => Link;
+  readonly dial: (server: Server, timeouts: number) => Link;
   /** The node of the active connection. */
   readonly inUse: () => Server | null;
 }
@@ -24,6 +24,9 @@ export class Candidate {
   readonly #options: CandidateOptions;
   #link: Link | null = null;
   #connectAtMs: number | null = null;
+  #triedMs = 0;
+  /** Attempts that took too long since the last welcome. */
+  #timeouts = 0;
   #isHurried = false;
   #isClosed = false;
 
@@ -87,7 +90,7 @@ export class Candidate {
 
   dial(server: Server): void {
     this.#options.host.status({ kind: 'connecting', ...server.address });
-    this.#try(this.#options.dial(server));
+    this.#try(this.#options.dial(server, this.#timeouts));
   }
 
   /** Call it when the candidate has opened. */
@@ -96,6 +99,24 @@ export class Candidate {
     link.sendHello([host.hello(), ...(inUse() === null ? host.interrupted() : [])], host.loginCount());
     // A node first welcomes those who have sent any request after their hello.
     if (this.#isHurried) link.ping();
+  }
+
+  /** When to give the candidate up; null without one. `isProbing`: the active connection is silent. */
+  giveUpMs(isProbing: boolean): number | null {
+    const link = this.#link;
+    if (link === null) return null;
+    return isProbing && !link.isOpen ? this.#options.standby.openByMs(link) : link.handshakeEndMs;
+  }
+
+  /** A failure that was not quick may come from a slow network. With an active connection, the delay of the network is known. */
+  failed(nowMs: number): void {
+    this.#link = null;
+    if (this.#options.inUse() === null && nowMs - this.#triedMs > timings.dialMs / 2) this.#timeouts++;
+  }
+
+  welcomed(): void {
+    this.#link = null;
+    this.#timeouts = 0;
   }
 
   /** Hands the connection over: it is no longer the candidate. */
@@ -113,6 +134,7 @@ export class Candidate {
 
   #try(link: Link): void {
     this.#link = link;
+    this.#triedMs = this.#options.clock.monotonicMs();
     link.crowd = this.crowd;
     if (link.isOpen) this.sendHello(link);
     this.#options.host.wake(link.handshakeEndMs);

@@ -71,6 +71,7 @@ export class Client extends ClientRequests {
       random,
       giveUpMs: options.giveUpMs ?? Number.POSITIVE_INFINITY,
       readGiveUpMs: options.readGiveUpMs ?? limits.operationMs,
+      extendsReads: options.readGiveUpMs === undefined,
     });
     this.#inbox = new Inbox({
       onHandled: () => this.#messageHandled(),
@@ -347,7 +348,7 @@ export class Client extends ClientRequests {
     if (this.#isClosed) return;
     const now = this.#clock.monotonicMs();
     if ((this.#acknowledger.flushAtMs ?? Number.POSITIVE_INFINITY) <= now) this.#acknowledger.flush();
-    this.#queue.expire(now);
+    this.#queue.expire(now, this.#connector.active?.awaitsPong);
     this.#keeper.work(now);
     const next = this.#connector.work(lateMs > timings.lateMs);
     this.#sendQueued();

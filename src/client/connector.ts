@@ -16,8 +16,9 @@ import { Candidate } from './candidate.ts';
 import type { ConnectorHost } from './connector-host.ts';
 import { DrainingLink } from './draining-link.ts';
 import { LeaderMove } from './leader-move.ts';
-import { Link } from './link.ts';
+import { Link, type LinkPorts } from './link.ts';
 import { checkLiveness, nextCheckMs } from './liveness.ts';
+import { NetworkDelay } from './network-delay.ts';
 import type { Dialer } from './ports.ts';
 import { Rotation } from './rotation.ts';
 import { backOffMs, type Server, type ServerPool } from './server-pool.ts';
@@ -35,7 +36,7 @@ type Closing = Extract<NativeEvent, { readonly ev: 'closing' }>;
 
 export class Connector {
   readonly #pool: ServerPool;
-  readonly #dialer: Dialer;
+  readonly #linkPorts: LinkPorts;
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #host: ConnectorHost;
@@ -58,20 +59,20 @@ export class Connector {
 
   constructor(options: ConnectorOptions, host: ConnectorHost) {
     this.#pool = options.pool;
-    this.#dialer = options.dialer;
+    this.#linkPorts = { ...options, delay: new NetworkDelay() };
     this.#clock = options.clock;
     this.#random = options.random;
     this.#host = host;
     this.#rotation = new Rotation(options.random);
     this.#leaderMove = new LeaderMove({ ...options, wake: (atMs) => host.wake(atMs) });
-    const dial = (server: Server): Link => this.#dial(server);
+    const dial = (server: Server, timeouts = 0): Link => this.#dial(server, timeouts);
     const standby = new Standby({ ...options, dial, wake: (atMs) => host.wake(atMs) });
     this.#standby = standby;
     const inUse = (): Server | null => this.#active?.server ?? null;
     this.#candidate = new Candidate({ ...options, standby, host, dial, inUse });
   }
 
-  get active(): Pick<Link, 'node' | 'isCongested'> | null {
+  get active(): Pick<Link, 'node' | 'isCongested' | 'awaitsPong'> | null {
     return this.#active;
   }
 
@@ -152,8 +153,8 @@ export class Connector {
       this.#leaderMove.dueMs,
       this.#standby.dueMs(),
       this.#draining.dueMs,
+      this.#candidate.giveUpMs(this.#isProbing),
     ];
-    if (this.#candidate.link !== null) due.push(this.#giveUpMs(this.#candidate.link));
     if (this.#active !== null)
       due.push(nextCheckMs(this.#active, this.#host.waitingSinceMs(), this.#isProbing));
     if (this.#active !== null && this.#candidate.link === null) due.push(this.#leaderlessDueMs(this.#active));
@@ -167,8 +168,8 @@ export class Connector {
     return this.#active === null || this.#active.isClosing || this.#isProbing || this.#isRefreshing;
   }
 
-  #dial(server: Server): Link {
-    return new Link(server, this.#dialer, this.#clock, {
+  #dial(server: Server, timeouts: number): Link {
+    return new Link(server, this.#linkPorts, timeouts, {
       opened: (link) => {
         if (link === this.#candidate.link) this.#candidate.sendHello(link);
         else this.#pool.connected(link.server);
@@ -178,15 +179,9 @@ export class Connector {
     });
   }
 
-  #giveUpMs(candidate: Link): number {
-    return this.#isProbing && !candidate.isOpen
-      ? this.#standby.openByMs(candidate)
-      : candidate.handshakeEndMs;
-  }
-
   #checkCandidate(now: number): void {
     const candidate = this.#candidate.link;
-    if (candidate === null || now < this.#giveUpMs(candidate)) return;
+    if (candidate === null || now < (this.#candidate.giveUpMs(this.#isProbing) ?? 0)) return;
     candidate.close();
     this.#lost(candidate, 'no answer');
   }
@@ -207,9 +202,8 @@ export class Connector {
     this.#pool.identify(link.server, welcome.node);
     this.#pool.learn(welcome.nodes);
     this.#pool.connected(link.server);
-    this.#candidate.take();
-    link.welcome = welcome;
-    link.setLeader(welcome.leader);
+    this.#candidate.welcomed();
+    link.welcomed(welcome);
     const old = this.#active;
     if (!this.#needsConnection() && welcome.leader === null) {
       // Knows no leader: the old connection serves as well.
@@ -236,6 +230,8 @@ export class Connector {
     this.#host.disconnected();
     if (!this.#isProbing) return;
     this.#isProbing = false;
+    // Without an election, the network may have been slow: a large frame would take as long on every connection.
+    if (old.leader === this.#active?.leader) old.recordSilence(now);
     this.#pool.failed(old.server, now);
     this.#host.status({ kind: 'down', node: old.node ?? 0, reason: 'no answer' });
   }
@@ -304,7 +300,7 @@ export class Connector {
     if (this.#standby.isLink(link)) {
       this.#standby.lost(link);
     } else if (link === this.#candidate.link) {
-      this.#candidate.take();
+      this.#candidate.failed(now);
       this.#pool.failed(link.server, now);
       if (this.#needsConnection()) this.#candidate.connectAfter(link.server.failures);
       this.#reportUnreachable(reason);
@@ -350,6 +346,7 @@ export class Connector {
         this.#candidate.connect();
         return;
       case 'dead':
+        active.recordSilence(now);
         active.close();
         this.#lost(active, 'no answer');
     }
@@ -369,12 +366,8 @@ export class Connector {
     if (due !== null && now >= due) this.#rotate(active, now);
   }
 
-  #leaderlessDueMs({ leaderlessSinceMs, slackMs }: Link): number | null {
-    if (leaderlessSinceMs === null || !this.#host.hasRequests()) return null;
-    return Math.max(
-      leaderlessSinceMs + timings.leaderlessMs + slackMs * timings.busySlackShare,
-      this.#rotation.notBeforeMs,
-    );
+  #leaderlessDueMs(active: Link): number | null {
+    return this.#host.hasRequests() ? this.#rotation.dueMs(active) : null;
   }
 
   #rotate(active: Link, now: number): void {

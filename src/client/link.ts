@@ -5,9 +5,10 @@
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import { isCompactFrame, jsonOf, type Part, packCompact, unpackCompact } from '../protocol/compact-frames.ts';
-import type { NativeFrame, Welcome } from '../protocol/native.ts';
+import type { NativeFrame, Pong, Welcome } from '../protocol/native.ts';
 import { CongestionCheck } from './congestion.ts';
-import type { Dialer, Socket } from './ports.ts';
+import type { NetworkDelay } from './network-delay.ts';
+import type { Dialer, Socket, SocketListener } from './ports.ts';
 import type { Server } from './server-pool.ts';
 import { timings } from './timings.ts';
 
@@ -18,11 +19,19 @@ export interface LinkListener {
   lost(link: Link, reason: string): void;
 }
 
+export interface LinkPorts {
+  readonly dialer: Dialer;
+  readonly clock: Clock;
+  readonly delay: NetworkDelay;
+}
+
 export class Link {
   readonly server: Server;
   /** Deadline for opening the connection. */
   readonly openByMs: number;
   readonly #clock: Clock;
+  readonly #delay: NetworkDelay;
+  readonly #timeouts: number;
   readonly #listener: LinkListener;
   readonly #socket: Socket;
   #state: 'dialling' | 'open' | 'closed' = 'dialling';
@@ -31,11 +40,16 @@ export class Link {
   #isCompact = false;
   #flushQueued = false;
   #openingMs = 0;
+  #helloTimeoutMs = 0;
+  #unansweredPings = 0;
+  #lastPingMs = 0;
   #congestion: CongestionCheck | null = null;
   /** Monotonic time of the last frame received. */
   receivedMs: number;
   /** When the unanswered ping was sent; null when there is none. */
   pingedMs: number | null = null;
+  /** See `LinkActivity`. */
+  expectedMs = 0;
   /** When hello was sent; null on a standby connection. */
   helloSentMs: number | null = null;
   /** Logins answered before hello was sent. */
@@ -51,17 +65,34 @@ export class Link {
   /** Connections of a crowded node, else 0. Until the welcome, those of the previous node, whose clients may all come here. */
   crowd = 0;
 
-  constructor(server: Server, dialer: Dialer, clock: Clock, listener: LinkListener) {
+  /** `timeouts`: attempts before this one that took too long. Each doubles the time for this one. */
+  constructor(server: Server, { dialer, clock, delay }: LinkPorts, timeouts: number, listener: LinkListener) {
+    this.#delay = delay;
+    this.#timeouts = timeouts;
     this.server = server;
     this.#clock = clock;
     this.#listener = listener;
     this.receivedMs = clock.monotonicMs();
-    this.openByMs = this.receivedMs + (dialer.openMs ?? timings.dialMs);
-    this.#socket = dialer.dial(server.address, {
+    this.openByMs = this.receivedMs + this.#timeoutMs(dialer.openMs ?? timings.dialMs, 'open');
+    const events: SocketListener = {
       opened: () => this.#opened(),
       received: (text) => this.#received(text),
       closed: (reason) => this.#lost(reason),
-    });
+    };
+    this.#socket = dialer.dial(server.address, events, this.#timeoutMs(timings.dialMs, 'reach'));
+  }
+
+  #timeoutMs(baseMs: number, step: 'reach' | 'open' | 'hello'): number {
+    const delayMs = this.#delay.expectedMs(this.#clock.monotonicMs()) * timings.delayFactor[step];
+    return Math.max(
+      baseMs,
+      Math.min(timings.maxHandshakeMs, Math.max(baseMs * 2 ** this.#timeouts, delayMs)),
+    );
+  }
+
+  /** A pong is still on its way, so other answers may be too. */
+  get awaitsPong(): boolean {
+    return this.#unansweredPings > 0;
   }
 
   get isClosing(): boolean {
@@ -84,16 +115,24 @@ export class Link {
   get handshakeEndMs(): number {
     if (this.helloSentMs === null) return this.openByMs + this.slackMs;
     return (
-      this.helloSentMs + timings.helloMs + this.slackMs * (this.#isUrgent ? 1 : timings.queueSlackFactor)
+      this.helloSentMs + this.#helloTimeoutMs + this.slackMs * (this.#isUrgent ? 1 : timings.queueSlackFactor)
     );
   }
 
   sendHello(parts: readonly Part[], loginCount: number): void {
     this.#loginCount = loginCount;
     this.#isUrgent = parts.length > 1;
+    this.#helloTimeoutMs = this.#timeoutMs(timings.helloMs, 'hello');
     this.helloSentMs = this.#clock.monotonicMs();
     this.send(parts);
     this.flush();
+  }
+
+  welcomed(welcome: Welcome): void {
+    this.welcome = welcome;
+    this.setLeader(welcome.leader);
+    // Opening takes at least two round trips, and a welcome one.
+    this.#delay.roundTripMs = Math.min(this.#openingMs / 2, this.receivedMs - (this.helloSentMs ?? 0));
   }
 
   /** Whether a login was answered on another connection after this one sent hello, so that its welcome may be outdated. */
@@ -103,8 +142,16 @@ export class Link {
 
   ping(): void {
     this.pingedMs = this.#clock.monotonicMs();
+    this.#lastPingMs = this.pingedMs;
+    this.expectedMs = this.#delay.expectedMs(this.pingedMs);
+    this.#unansweredPings++;
     this.send(['{"op":"ping"}']);
     this.flush();
+  }
+
+  /** Lets later timeouts allow for the time since the unanswered ping. */
+  recordSilence(nowMs: number): void {
+    if (this.pingedMs !== null && this.welcome !== null) this.#delay.observe(nowMs - this.pingedMs, nowMs);
   }
 
   /** Asks the node with a ping. Only for an open connection that was welcomed. */
@@ -189,6 +236,7 @@ export class Link {
   #received(text: string): void {
     if (this.#state === 'closed') return;
     this.receivedMs = this.#clock.monotonicMs();
+    this.recordSilence(this.receivedMs);
     this.pingedMs = null;
     const frames = parseFrames(text);
     if (frames === null) {
@@ -197,12 +245,16 @@ export class Link {
       return;
     }
     for (const frame of frames) {
-      if (this.#congestion !== null && 'ev' in frame && frame.ev === 'pong') {
-        this.#congestion.answered(frame, this.receivedMs);
-        this.#congestion = null;
-      }
+      if ('ev' in frame && frame.ev === 'pong') this.#pongReceived(frame);
       if (this.#state === 'open') this.#listener.received(this, frame);
     }
+  }
+
+  #pongReceived(pong: Pong): void {
+    this.#congestion?.answered(pong, this.receivedMs);
+    this.#congestion = null;
+    if (--this.#unansweredPings === 0)
+      this.#delay.roundTripMs = Math.min(this.#delay.roundTripMs, this.receivedMs - this.#lastPingMs);
   }
 
   #lost(reason: string): void {

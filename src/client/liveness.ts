@@ -6,6 +6,8 @@ export interface LinkActivity {
   readonly receivedMs: number;
   /** When the unanswered ping was sent; null when there is none. */
   readonly pingedMs: number | null;
+  /** `NetworkDelay.expectedMs` at the time of that ping. */
+  readonly expectedMs: number;
   /** Lengthens the timeouts; only a little while the client waits for an answer. */
   readonly slackMs: number;
 }
@@ -31,18 +33,20 @@ export function checkLiveness(
 
 /** Until then, `checkLiveness` returns `alive`. */
 export function nextCheckMs(
-  { receivedMs, pingedMs, slackMs }: LinkActivity,
+  { receivedMs, pingedMs, expectedMs, slackMs }: LinkActivity,
   waitingSinceMs: number | null,
   isProbing: boolean,
 ): number {
   const isBusy = waitingSinceMs !== null;
+  const delayMs = expectedMs * timings.delayFactor.pong;
   if (pingedMs !== null && isProbing)
-    return pingedMs + timings.silentMs + slackMs * timings.silentSlackFactor;
-  if (pingedMs !== null)
-    return (
-      pingedMs +
-      (isBusy ? timings.busyPongMs + slackMs * timings.busySlackShare : timings.idlePongMs + slackMs)
-    );
+    return pingedMs + timings.silentMs + Math.max(slackMs * timings.silentSlackFactor, delayMs);
+  if (pingedMs !== null) {
+    const pongMs = isBusy
+      ? timings.busyPongMs + slackMs * timings.busySlackShare
+      : timings.idlePongMs + slackMs;
+    return pingedMs + Math.max(pongMs, delayMs);
+  }
   return isBusy
     ? Math.max(receivedMs, waitingSinceMs) + timings.busySilenceMs
     : receivedMs + timings.idleSilenceMs + slackMs;

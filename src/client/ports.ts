@@ -17,10 +17,10 @@ export interface SocketListener {
 }
 
 export interface Dialer {
-  /** Timeout for opening a connection. Default: `timings.dialMs`. */
+  /** Shortest timeout for opening a connection. Default: `timings.dialMs`. */
   readonly openMs?: number;
-  /** Returns at once; calls the listener only after it has returned. */
-  dial(address: ServerAddress, listener: SocketListener): Socket;
+  /** Returns at once; calls the listener only after it has returned. May give up if TCP alone takes longer than `reachMs`. */
+  dial(address: ServerAddress, listener: SocketListener, reachMs?: number): Socket;
 }
 
 /** Cryptographic randomness, for session ids and secrets. */

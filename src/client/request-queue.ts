@@ -48,6 +48,8 @@ export interface QueueOptions {
   /** A change without an answer is given up after this time; may be infinite. */
   readonly giveUpMs: number;
   readonly readGiveUpMs: number;
+  /** A read is not given up while its answer may be on its way. */
+  readonly extendsReads?: boolean;
 }
 
 /** `unserved`: another node may answer. `busy`: will be repeated on this node. `expired`: the caller must call `loseSession`. */
@@ -69,6 +71,8 @@ export class RequestQueue {
   readonly #retries = new Set<Pending>();
   #nextNumber = 1;
   #nextRead = 1;
+  /** The last successful answer, and when its request was sent. Later requests may have waited behind it. */
+  readonly #progress = { atMs: Number.NEGATIVE_INFINITY, sentMs: 0 };
 
   constructor(options: QueueOptions) {
     this.#options = options;
@@ -180,6 +184,8 @@ export class RequestQueue {
       return 'unserved';
     }
     if (reply.ok) {
+      this.#progress.atMs = nowMs;
+      if (pending.parts === null) this.#progress.sentMs = pending.atMs;
       if (reply.more === true) {
         pending.parts ??= [];
         pending.parts.push(reply.value);
@@ -256,11 +262,20 @@ export class RequestQueue {
     this.#nextNumber = 1;
   }
 
-  /** Gives up requests after their deadline, and repeats those that the node left unanswered for too long. */
-  expire(nowMs: number): void {
+  /**
+   * Gives up requests after their deadline, and repeats those that the node left unanswered for too long. `isDelayed`: answers may be held
+   * up in the network, where repetitions would lengthen the queue.
+   */
+  expire(nowMs: number, isDelayed = false): void {
+    const { extendsReads = false } = this.#options;
     for (const pending of [...this.#inFlight()]) {
-      if (pending.giveUpAtMs <= nowMs) this.#settle(pending, outcomeWhenGivenUp(pending));
-      else if (pending.state === 'sent' && pending.atMs + resendAfterMs <= nowMs) {
+      const isSent = pending.state === 'sent';
+      const isBehind =
+        this.#progress.sentMs <= pending.atMs && nowMs - this.#progress.atMs < limits.operationMs;
+      const mayArrive = isSent && (isDelayed || isBehind);
+      const isExtended = mayArrive && extendsReads && !pending.numbered;
+      if (pending.giveUpAtMs <= nowMs && !isExtended) this.#settle(pending, outcomeWhenGivenUp(pending));
+      else if (isSent && !mayArrive && pending.atMs + resendAfterMs <= nowMs) {
         if (pending.numbered) pending.uncertain = true;
         pending.state = 'waiting';
         pending.atMs = nowMs;

@@ -1,5 +1,6 @@
 /** Limits how often a client leaves a node that cannot serve: without it, all clients would circle while there is no leader. Pure. */
 import type { Random } from '../base/prng.ts';
+import type { Link } from './link.ts';
 import { timings } from './timings.ts';
 
 export class Rotation {
@@ -14,6 +15,15 @@ export class Rotation {
   /** Until then, the client does not return to the node it left either. */
   get notBeforeMs(): number {
     return this.#notBeforeMs;
+  }
+
+  /** When to leave a node that knows no leader; null if it knows one. */
+  dueMs({ leaderlessSinceMs, slackMs }: Link): number | null {
+    if (leaderlessSinceMs === null) return null;
+    return Math.max(
+      leaderlessSinceMs + timings.leaderlessMs + slackMs * timings.busySlackShare,
+      this.#notBeforeMs,
+    );
   }
 
   /** False: too soon after the last one. */

@@ -1,13 +1,21 @@
 import type { Random } from '../base/prng.ts';
 
-/** All in milliseconds. After a machine vanishes, its node is replaced 350 ms after the first unanswered request. */
+/** All in milliseconds. On a fast network, a node whose machine vanishes is replaced 350 ms after the first unanswered request. */
 export const timings = {
   /** Until a plain connection is open. */
   dialMs: 400,
   /** Until a TLS connection is open: the handshake is slow on a busy machine. TCP alone must still succeed within `dialMs`. */
   secureDialMs: 2_400,
+  /** In a browser, which reports TCP, TLS and the upgrade only together. */
+  browserDialMs: 1_200,
   /** Until hello is answered; the node may have to find the leader first. */
   helloMs: 1_000,
+  /** The timeouts above grow up to this. After many failures, Chromium holds a new connection back for up to 5 s. */
+  maxHandshakeMs: 10_000,
+  /** See `NetworkDelay`. */
+  delay: { maxMs: 8_000, halfLifeMs: 60_000 },
+  /** Multiples of the expected delay. */
+  delayFactor: { pong: 2, reach: 2, open: 4, hello: 3 },
   /** Silence before a ping, with and without an unanswered request. */
   busySilenceMs: 150,
   idleSilenceMs: 3_000,

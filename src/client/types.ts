@@ -32,7 +32,7 @@ export interface ClientOptions {
   readonly token?: string;
   /** A change without an answer ends as unknown, or with the last rejection, after this time. Default: it is repeated forever. */
   readonly giveUpMs?: number;
-  /** A read without an answer is rejected as `UNAVAILABLE` after this time. Default: `limits.operationMs`. */
+  /** A read without an answer is rejected as `UNAVAILABLE` after this time. Default: `limits.operationMs`, and longer on a slow network. */
   readonly readGiveUpMs?: number;
   readonly onStatus?: StatusListener;
   /** Program and version, shown in the nodes' logs. */

@@ -4,13 +4,7 @@ import type { TLSSocket } from 'node:tls';
 import { WebSocket, type ClientOptions as WebSocketOptions } from 'ws';
 import { isLoopback } from '../base/loopback.ts';
 import { reuseFragments } from '../base/ws-fragments.ts';
-import {
-  type Connected,
-  type ConnectLimits,
-  connectTrusted,
-  type SecureTrust,
-  type Trust,
-} from '../tls/trust.ts';
+import { type Connected, connectTrusted, type SecureTrust, type Trust } from '../tls/trust.ts';
 import type { Dialer, Secrets, Socket, SocketListener } from './ports.ts';
 import type { ServerAddress } from './server-pool.ts';
 import { timings } from './timings.ts';
@@ -18,22 +12,29 @@ import { timings } from './timings.ts';
 /** Replies can be larger than requests, such as a long user list. */
 const incomingFrameBytes = 16 * 1024 * 1024;
 const closeTimeoutMs = 500;
-/** The client closes a connection that does not open in time, and that time depends on the node's load. */
-const connectLimits: ConnectLimits = { reachMs: timings.dialMs, handshakeMs: null };
 
 /** Uses TLS unless `trust` is plain. Verifies the server before it sends the upgrade request. */
 export function dialerFor(trust: Trust): Dialer {
   if (trust.kind === 'plain') return { dial: (address, listener) => dial(address, listener, null) };
-  return { openMs: timings.secureDialMs, dial: (address, listener) => dialSecure(address, listener, trust) };
+  return {
+    openMs: timings.secureDialMs,
+    dial: (address, listener, reachMs = timings.dialMs) => dialSecure(address, listener, trust, reachMs),
+  };
 }
 
-function dialSecure(address: ServerAddress, listener: SocketListener, trust: SecureTrust): Socket {
+function dialSecure(
+  address: ServerAddress,
+  listener: SocketListener,
+  trust: SecureTrust,
+  reachMs: number,
+): Socket {
   let socket: Socket | null = null;
   const connected: Connected = (error, secure) => {
     if (error === null) socket = dial(address, listener, secure);
     else listener.closed(error.message);
   };
-  const giveUp = connectTrusted(address, trust, connected, connectLimits);
+  // The client closes a connection that does not open in time, and that time depends on the node's load.
+  const giveUp = connectTrusted(address, trust, connected, { reachMs, handshakeMs: null });
   return {
     send: (text) => socket?.send(text),
     close: () => (socket === null ? giveUp() : socket.close()),

@@ -50,8 +50,11 @@ t.test('client: waits longer for a connection to open if the dialer requests a l
   const hasty = world(slowMs, undefined);
   t.teardown(() => hasty.client.close());
   await hasty.clock.advance(10 * slowMs);
-  t.notOk(hasty.kinds.includes('connected'));
-  t.ok(hasty.cluster.dialled.length > 3, 'every attempt was given up');
+  t.strictSame(
+    hasty.kinds.slice(0, 4),
+    ['connecting', 'connecting', 'connecting', 'connected'],
+    'otherwise the timeout doubles',
+  );
 });
 
 t.test('client: gives up a connection attempt after the timeout that the dialer requests', async (t) => {

@@ -166,13 +166,13 @@ function causeNotices({
 function counting(dialer: Dialer): Dialer {
   return {
     ...dialer,
-    dial(address, listener) {
+    dial(address, listener, reachMs) {
       let isOpen = false;
       const setOpen = (value: boolean): void => {
         counts.connections += Number(value) - Number(isOpen);
         isOpen = value;
       };
-      const socket = dialer.dial(address, {
+      const events: typeof listener = {
         opened() {
           setOpen(true);
           listener.opened();
@@ -186,7 +186,8 @@ function counting(dialer: Dialer): Dialer {
           counts.bytes += text.length;
           listener.received(text);
         },
-      });
+      };
+      const socket = dialer.dial(address, events, reachMs);
       return {
         close() {
           setOpen(false);

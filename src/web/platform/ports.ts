@@ -1,10 +1,12 @@
 /** The client library's ports in a browser: WebSocket, random numbers, HTTP, SHA-256. */
 import type { Dialer, Digest, HttpAnswer, HttpCaller, HttpRequest, Secrets } from '../../client/ports.ts';
 import type { ServerAddress } from '../../client/server-pool.ts';
+import { timings } from '../../client/timings.ts';
 
 /** Uses TLS if and only if the page does, as browsers require. */
 export function createDialer(isSecure: boolean): Dialer {
   return {
+    openMs: timings.browserDialMs,
     dial(address, listener) {
       const socket = new WebSocket(`${isSecure ? 'wss' : 'ws'}://${hostOf(address)}/ws`);
       socket.onopen = () => listener.opened();

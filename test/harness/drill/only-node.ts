@@ -8,8 +8,8 @@ export function onlyNode(node: RealNode, trust: Trust): Dialer {
   const dialer = dialerFor(trust);
   return {
     ...(dialer.openMs === undefined ? {} : { openMs: dialer.openMs }),
-    dial(address, listener) {
-      if (address.port === node.httpPort) return dialer.dial(address, listener);
+    dial(address, listener, reachMs) {
+      if (address.port === node.httpPort) return dialer.dial(address, listener, reachMs);
       let isReported = false;
       const refuse = setTimeout(() => {
         isReported = true;

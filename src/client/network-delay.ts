@@ -1,0 +1,23 @@
+/** How long an answer may take on this client's network. Timeouts are multiples of it where that exceeds their fixed values. */
+import { timings } from './timings.ts';
+
+export class NetworkDelay {
+  /** The shortest round trip of the connection in use. */
+  roundTripMs = 0;
+  #peakMs = 0;
+  #peakAtMs = 0;
+
+  /** Records a silence after a ping. On a slow network it is long while a large frame arrives, or a lost packet is repeated. */
+  observe(silenceMs: number, nowMs: number): void {
+    this.#peakMs = Math.min(timings.delay.maxMs, Math.max(silenceMs, this.#recentPeakMs(nowMs)));
+    this.#peakAtMs = nowMs;
+  }
+
+  expectedMs(nowMs: number): number {
+    return Math.min(timings.delay.maxMs, Math.max(2 * this.roundTripMs, this.#recentPeakMs(nowMs)));
+  }
+
+  #recentPeakMs(nowMs: number): number {
+    return this.#peakMs / 2 ** ((nowMs - this.#peakAtMs) / timings.delay.halfLifeMs);
+  }
+}
