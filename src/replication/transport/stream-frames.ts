@@ -14,7 +14,7 @@ export type Later = (delayMs: number, action: () => void) => () => void;
 /** A frame of a stream between two nodes. `failed`: the sender could not complete the stream. */
 export type StreamFrame =
   | { readonly kind: 'data'; readonly chunk: Uint8Array }
-  | { readonly kind: 'end' }
+  | { readonly kind: 'end'; readonly staysOpen: boolean }
   | { readonly kind: 'failed' };
 
 const DATA = 0;
@@ -22,7 +22,9 @@ const END = 1;
 const FAILED = 2;
 
 export function encodeStreamFrame(frame: StreamFrame): Uint8Array {
-  if (frame.kind !== 'data') return Uint8Array.of(frame.kind === 'end' ? END : FAILED);
+  if (frame.kind === 'failed') return Uint8Array.of(FAILED);
+  // Nodes of earlier versions neither send nor read the second byte.
+  if (frame.kind === 'end') return Uint8Array.of(END, Number(frame.staysOpen));
   const bytes = new Uint8Array(1 + frame.chunk.length);
   bytes[0] = DATA;
   bytes.set(frame.chunk, 1);
@@ -32,78 +34,99 @@ export function encodeStreamFrame(frame: StreamFrame): Uint8Array {
 /** Decodes unknown frames as a failure. */
 function decodeStreamFrame(bytes: Uint8Array): StreamFrame {
   if (bytes[0] === DATA) return { kind: 'data', chunk: bytes.subarray(1) };
-  return { kind: bytes[0] === END ? 'end' : 'failed' };
+  return bytes[0] === END ? { kind: 'end', staysOpen: bytes[1] === 1 } : { kind: 'failed' };
 }
 
-/** The data of a stream, with back-pressure. Rejects if the connection ends before the stream, or is silent for too long. */
-export async function* receiveStream(
-  connection: Pick<SecureConnection, 'open' | 'pause' | 'resume' | 'destroy'>,
-  later: Later,
-): AsyncGenerator<Uint8Array> {
-  const queue: (Uint8Array | 'end' | 'failed')[] = [];
-  let queuedBytes = 0;
-  let wake: () => void = () => undefined;
-  connection.open(
-    (bytes) => {
-      const frame = decodeStreamFrame(bytes);
-      if (frame.kind === 'data') queuedBytes += frame.chunk.length;
-      queue.push(frame.kind === 'data' ? frame.chunk : frame.kind);
-      if (queuedBytes > maxBufferedBytes) connection.pause();
-      wake();
-    },
-    () => {
-      queue.push('failed');
-      wake();
-    },
-  );
-  try {
-    for (;;) {
-      const next = queue.shift();
-      if (next === undefined) {
-        const waiting = new Promise<void>((resolve) => {
-          wake = resolve;
-        });
-        const cancel = later(silenceMs, () => {
-          queue.push('failed');
-          wake();
-        });
-        await waiting;
-        cancel();
-      } else if (next === 'end') {
-        return;
-      } else if (next === 'failed') {
-        throw new CodedError('UNAVAILABLE', 'the stream ended early');
-      } else {
-        queuedBytes -= next.length;
-        if (queuedBytes <= maxBufferedBytes / 2) connection.resume();
-        yield next;
-      }
+type Connection = Pick<SecureConnection, 'open' | 'send' | 'pause' | 'resume' | 'destroy'>;
+
+/** A connection that carries one stream after another, with back-pressure. */
+export class StreamChannel {
+  readonly #connection: Connection;
+  readonly #later: Later;
+  readonly #queue: StreamFrame[] = [];
+  #queuedBytes = 0;
+  #staysOpen = false;
+  #wake: () => void = () => undefined;
+
+  constructor(connection: Connection, later: Later) {
+    this.#connection = connection;
+    this.#later = later;
+    connection.open(
+      (bytes) => this.#push(decodeStreamFrame(bytes)),
+      () => this.#push({ kind: 'failed' }),
+    );
+  }
+
+  /** The last answer was read to its end, and the other node waits for another request. */
+  get isReusable(): boolean {
+    return this.#staysOpen && this.#queue.length === 0;
+  }
+
+  /** Sends at once. The answer rejects if it is incomplete, and calls `onDone` however it ends. */
+  request(request: Uint8Array, onDone: () => void): AsyncGenerator<Uint8Array> {
+    this.#staysOpen = false;
+    this.#connection.send(encodeStreamFrame({ kind: 'data', chunk: request }));
+    return this.#answer(onDone);
+  }
+
+  /** `failed` also stands for the end of the connection, and for a long silence. */
+  async next(): Promise<StreamFrame> {
+    if (this.#queue.length === 0) {
+      const cancel = this.#later(silenceMs, () => this.#wake());
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+      cancel();
     }
-  } finally {
-    connection.destroy();
+    const frame = this.#queue.shift() ?? { kind: 'failed' };
+    if (frame.kind === 'data') this.#queuedBytes -= frame.chunk.length;
+    if (this.#queuedBytes <= maxBufferedBytes / 2) this.#connection.resume();
+    return frame;
+  }
+
+  close(): void {
+    this.#connection.destroy();
+  }
+
+  async *#answer(onDone: () => void): AsyncGenerator<Uint8Array> {
+    try {
+      let frame = await this.next();
+      for (; frame.kind === 'data'; frame = await this.next()) yield frame.chunk;
+      if (frame.kind === 'failed') throw new CodedError('UNAVAILABLE', 'the stream ended early');
+      this.#staysOpen = frame.staysOpen;
+    } finally {
+      onDone();
+    }
+  }
+
+  #push(frame: StreamFrame): void {
+    if (frame.kind === 'data') this.#queuedBytes += frame.chunk.length;
+    this.#queue.push(frame);
+    if (this.#queuedBytes > maxBufferedBytes) this.#connection.pause();
+    this.#wake();
   }
 }
 
 export type StreamHandler = (from: PeerIdentity, request: Uint8Array) => AsyncIterable<Uint8Array>;
 
-/** Answers the request of a stream. Reports a failure to the other node, then rejects. */
-export async function serveStream(
+/** Answers requests until the connection ends or is silent. Reports a failure to the other node, then rejects. */
+export async function serveStreams(
   connection: SecureConnection,
   from: PeerIdentity,
   handler: StreamHandler | null,
   later: Later,
 ): Promise<void> {
-  // Not a `for await` loop: leaving it would close the connection before the answer is sent.
-  const requests = receiveStream(connection, later);
+  const channel = new StreamChannel(connection, later);
   try {
-    const { value: request } = await requests.next();
-    if (request === undefined || handler === null) throw new CodedError('UNAVAILABLE');
-    for await (const chunk of handler(from, request)) {
-      connection.send(encodeStreamFrame({ kind: 'data', chunk }));
-      await connection.drained();
-      if (connection.closed) return;
+    for (let request = await channel.next(); request.kind === 'data'; request = await channel.next()) {
+      if (handler === null) throw new CodedError('UNAVAILABLE');
+      for await (const chunk of handler(from, request.chunk)) {
+        connection.send(encodeStreamFrame({ kind: 'data', chunk }));
+        await connection.drained();
+        if (connection.closed) return;
+      }
+      connection.send(encodeStreamFrame({ kind: 'end', staysOpen: true }));
     }
-    connection.send(encodeStreamFrame({ kind: 'end' }));
   } catch (error) {
     if (!connection.closed) connection.send(encodeStreamFrame({ kind: 'failed' }));
     throw error;

@@ -25,7 +25,8 @@ import {
   type HandshakeOptions,
   type SecureConnection,
 } from './secure-connection.ts';
-import { encodeStreamFrame, receiveStream, type StreamHandler, serveStream } from './stream-frames.ts';
+import { StreamChannel, type StreamHandler, serveStreams } from './stream-frames.ts';
+import { StreamPool } from './stream-pool.ts';
 import { SupportedVersions } from './supported-versions.ts';
 import { Timers } from './timers.ts';
 
@@ -81,6 +82,7 @@ export class TcpTransport implements PeerTransport {
   readonly #dialing = new Set<number>();
   #started = false;
   readonly #timers = new Timers();
+  readonly #streams = new StreamPool(this.#timers.later);
   readonly #keys: KeyMismatch;
   readonly #versions: SupportedVersions;
   readonly #refusals: Refusals;
@@ -172,10 +174,13 @@ export class TcpTransport implements PeerTransport {
   }
 
   async openStream(node: number, request: Uint8Array): Promise<AsyncIterable<Uint8Array>> {
-    const connection = await this.#dial(node, 'stream', newLinkId());
-    const frames = receiveStream(connection, this.#timers.later);
-    connection.send(encodeStreamFrame({ kind: 'data', chunk: request }));
-    return frames;
+    const channel =
+      this.#streams.take(node) ??
+      new StreamChannel(await this.#dial(node, 'stream', newLinkId()), this.#timers.later);
+    return channel.request(request, () => {
+      if (this.#links.has(node)) this.#streams.release(node, channel);
+      else channel.close();
+    });
   }
 
   // ---- accepting
@@ -209,7 +214,7 @@ export class TcpTransport implements PeerTransport {
     }
     if (peer.lane === 'stream') {
       const from = this.#versions.identityOf(peer);
-      serveStream(connection, from, this.#onStream, this.#timers.later).catch((error: unknown) => {
+      serveStreams(connection, from, this.#onStream, this.#timers.later).catch((error: unknown) => {
         this.#refusals.log(performance.now(), 'stream', error instanceof Error ? error.message : 'failed');
       });
     } else if (this.#mayLink(peer)) this.#links.join(peer, peer.lane, 'in', connection);
@@ -233,6 +238,7 @@ export class TcpTransport implements PeerTransport {
 
   #linkDown(peer: PeerIdentity): void {
     this.#onLink(peer, false);
+    this.#streams.close(peer.node);
     this.#timers.later(lostLinkDelayMs, () => this.#keepDialing(peer.node, 0));
   }
 

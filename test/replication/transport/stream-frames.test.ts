@@ -1,6 +1,7 @@
 /** Streams between two nodes, without sockets. */
 import t from 'tap';
-import { encodeStreamFrame, receiveStream } from '../../../src/replication/transport/stream-frames.ts';
+import { encodeStreamFrame, StreamChannel } from '../../../src/replication/transport/stream-frames.ts';
+import { StreamPool } from '../../../src/replication/transport/stream-pool.ts';
 
 /** A connection and a clock that the test controls. */
 function quietConnection() {
@@ -11,6 +12,7 @@ function quietConnection() {
     open: (onFrame: (bytes: Uint8Array) => void) => {
       say = onFrame;
     },
+    send: () => undefined,
     pause: () => undefined,
     resume: () => undefined,
     destroy: () => {
@@ -21,9 +23,14 @@ function quietConnection() {
     waits.add(action);
     return () => waits.delete(action);
   };
+  const pool = new StreamPool(later);
+  const channel = new StreamChannel(connection, later);
   return {
     connection,
-    later,
+    pool,
+    channel,
+    ask: () => channel.request(Uint8Array.of(0), () => pool.release(2, channel)),
+    end: (frame = encodeStreamFrame({ kind: 'end', staysOpen: true })) => say(frame),
     waits,
     say: (chunk: Uint8Array) => say(encodeStreamFrame({ kind: 'data', chunk })),
     timePasses: () => {
@@ -33,8 +40,8 @@ function quietConnection() {
 }
 
 t.test('stream: a read times out and closes the connection if the sender stops responding', async (t) => {
-  const { connection, later, say, timePasses, waits } = quietConnection();
-  const stream = receiveStream(connection, later);
+  const { connection, ask, say, timePasses, waits } = quietConnection();
+  const stream = ask();
   const first = stream.next();
   say(Uint8Array.of(1));
   t.strictSame((await first).value, Uint8Array.of(1));
@@ -44,3 +51,32 @@ t.test('stream: a read times out and closes the connection if the sender stops r
   await t.rejects(second, { code: 'UNAVAILABLE' });
   t.ok(connection.destroyed);
 });
+
+t.test('stream: its connection is kept for the same node, for a while', async (t) => {
+  const { connection, pool, channel, ask, end, timePasses } = quietConnection();
+  await Promise.all([ask().next(), end()]);
+  t.equal(pool.take(3), null);
+  t.equal(pool.take(2), channel);
+  t.equal(pool.take(2), null);
+  timePasses();
+  t.notOk(connection.destroyed, 'it is in use');
+  await Promise.all([ask().next(), end()]);
+  timePasses();
+  t.strictSame([connection.destroyed, pool.take(2)], [true, null]);
+});
+
+t.test(
+  'stream: a connection is not used again if its answer was left, it failed, or an older node closes it',
+  async (t) => {
+    const [left, failed, older] = [quietConnection(), quietConnection(), quietConnection()];
+    await Promise.all([left.ask().next(), left.end()]);
+    left.pool.take(2);
+    const answer = left.ask();
+    await Promise.all([answer.next(), left.say(Uint8Array.of(1))]);
+    await answer.return(undefined);
+    await Promise.all([failed.ask().next(), failed.end()]);
+    failed.end(encodeStreamFrame({ kind: 'failed' }));
+    await Promise.all([older.ask().next(), older.end(Uint8Array.of(1))]);
+    for (const { pool } of [left, failed, older]) t.equal(pool.take(2), null);
+  },
+);

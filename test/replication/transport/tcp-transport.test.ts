@@ -1,4 +1,5 @@
 import { type AddressInfo, connect, createServer } from 'node:net';
+import { text } from 'node:stream/consumers';
 import t, { type Test } from 'tap';
 import type { CodedError } from '../../../src/base/errors.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
@@ -170,6 +171,25 @@ t.test('transport: only the node whose key a majority refuses reports a wrong ke
   await until('the report of the wrong key', () => three.wrongKeys.length > 0);
   t.match(three.wrongKeys[0], { code: 'KEY_WRONG', message: /node 1, 2/ });
   t.strictSame([one.wrongKeys, two.wrongKeys], [[], []]);
+});
+
+t.test('transport: successive streams share a connection, and concurrent ones do not', async (t) => {
+  const ports = await freePorts(2);
+  const [one, two] = [peer(t, ports, 1), peer(t, ports, 2)];
+  // Each connection has its own object.
+  const identities = new Set<unknown>();
+  two.transport.onStream(async function* (from, request) {
+    identities.add(from);
+    yield request;
+  });
+  const linked = new Promise((resolve) => one.transport.onLink(resolve));
+  await Promise.all([one.transport.start(), two.transport.start(), linked]);
+  const echo = async (word: string) =>
+    t.equal(await text(await one.transport.openStream(2, Buffer.from(word))), word);
+  for (const word of ['a', 'b', 'c']) await echo(word);
+  t.equal(identities.size, 1);
+  await Promise.all([echo('d'), echo('e')]);
+  t.equal(identities.size, 2);
 });
 
 t.test('transport: nodes one version apart use the lower version for frames and streams', async (t) => {
