@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../../base/clock.ts';
+import { KIB } from '../../base/limits.ts';
 import { type MemberId, type Message, type MessageType, makeMessage, NONE } from '../../raft/index.ts';
 import { isWireType, messageSize } from '../formats/message-codec.ts';
 import { encodeFrame, FRAME_TARGET_BYTES } from '../formats/peer-frames.ts';
@@ -39,6 +40,7 @@ const SOON = 2;
 const IF_OVERDUE = 1;
 const WITH_TICK = 0;
 const COMMIT_CHECK_MS = 5;
+const REPEATED_APPEND_BYTES = 4 * KIB;
 
 interface Batch {
   messages: Message[];
@@ -50,6 +52,8 @@ interface Peer extends Record<Lane, Batch> {
   /** Position of the last entry that was sent or queued. */
   term: number;
   index: number;
+  /** The index that precedes the entries of the last append. */
+  start: number;
   /** Highest commit index that was sent or queued. */
   commit: number;
   /** Commit index that a client of the peer waits for. */
@@ -112,15 +116,26 @@ export class PeerOutbox {
   #peerOf(member: MemberId): Peer {
     let peer = this.#peers.get(member);
     if (peer === undefined) {
-      peer = { control: emptyBatch(), bulk: emptyBatch(), term: 0, index: 0, commit: 0, awaited: 0, due: 0 };
+      peer = {
+        control: emptyBatch(),
+        bulk: emptyBatch(),
+        term: 0,
+        index: 0,
+        start: 0,
+        commit: 0,
+        awaited: 0,
+        due: 0,
+      };
       this.#peers.set(member, peer);
     }
     return peer;
   }
 
-  #add(message: Message): void {
-    const { type, to } = message;
+  #add(original: Message): void {
+    const { type, to } = original;
     const peer = this.#peerOf(to);
+    const isRepeated = repeatsAppend(original, peer);
+    const message = isRepeated ? shorten(original) : original;
     const lane: Lane = controlTypes.has(type) ? 'control' : 'bulk';
     const batch = peer[lane];
     const urgency = type === 'MsgApp' ? this.#urgencyOfAppend(message, peer) : this.#urgencyOf(message);
@@ -130,6 +145,8 @@ export class PeerOutbox {
     if (!joinAppend(batch.messages, message)) batch.messages.push(message);
     batch.bytes += size;
     batch.urgency = Math.max(batch.urgency, urgency);
+    // Nothing may be joined to it: a follower that has committed its first entry would ignore the rest.
+    if (isRepeated) this.#send(to, lane, batch);
   }
 
   #urgencyOf(message: Message): number {
@@ -142,6 +159,7 @@ export class PeerOutbox {
     const continues = term === peer.term && index === peer.index;
     peer.commit = term === peer.term ? Math.max(peer.commit, commit) : commit;
     peer.term = term;
+    peer.start = index;
     peer.index = index + entries.length;
     const node = this.#links.nodeOf(to);
     const mayWait = continues && !isAwaited && node !== null && !this.#hasReaders(node);
@@ -223,6 +241,21 @@ export class PeerOutbox {
 
 function emptyBatch(): Batch {
   return { messages: [], bytes: 0, urgency: WITH_TICK };
+}
+
+function repeatsAppend({ type, term, index, entries }: Message, peer: Peer): boolean {
+  if (type !== 'MsgApp' || entries.length === 0) return false;
+  return term === peer.term && index === peer.start && index < peer.index;
+}
+
+/**
+ * The core repeats a probe after each heartbeat response, and those overtake it on their own lane. Whole copies would fill a slow network;
+ * the first entry is enough to end the probing if the original was lost.
+ */
+function shorten(append: Message): Message {
+  const { to, from, term, index, logTerm, entries, commit } = append;
+  if (messageSize(append) <= REPEATED_APPEND_BYTES) return append;
+  return makeMessage('MsgApp', to, from, term, { index, logTerm, entries: entries.slice(0, 1), commit });
 }
 
 /** Extends the last message if both are appends and `next` begins where it ends. */

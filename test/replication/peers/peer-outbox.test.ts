@@ -324,3 +324,28 @@ t.test('blocking followers: the leader keeps a majority without them, and none h
     await cluster.stopAll();
   }
 });
+
+t.test(
+  'outbox: a distant follower gets what it missed about once, also if the first probe is lost',
+  async (t) => {
+    for (let losses of [0, 1]) {
+      const cluster = await TestCluster.led(3);
+      const away = cluster.followers[0]?.id ?? 0;
+      await cluster.converge();
+      cluster.crash(away);
+      for (let at = 0; at < 100; at++) await cluster.propose(cluster.led.id, 'x'.repeat(5_000));
+      let bytes = 0;
+      cluster.network.latencyMs = () => 100;
+      cluster.network.filter = (_from, to, _lane, { length }) => {
+        if (length > 100_000 && losses-- > 0) return false;
+        if (to === away) bytes += length;
+        return true;
+      };
+      const { machine } = await cluster.start(away);
+      await cluster.until('it has caught up', () => machine.texts.length === 100);
+      await cluster.clock.advance(500);
+      t.ok(bytes < 600_000, `${bytes} bytes`);
+      await cluster.stopAll();
+    }
+  },
+);
