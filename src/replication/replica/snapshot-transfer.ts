@@ -138,7 +138,8 @@ export interface ReceiverOptions {
 /** The follower's side: fetches one copy at a time, and passes the leader's MsgSnap to the core once the copy is complete. */
 export class SnapshotReceiver {
   readonly #options: ReceiverOptions;
-  #isFetching = false;
+  /** The newest announcement while a copy is fetched; else null. */
+  #announcement: Message | null = null;
   #ready: FetchedCopy | null = null;
   #stopped = false;
 
@@ -148,10 +149,15 @@ export class SnapshotReceiver {
 
   /** The leader at `node` announces that this node needs a snapshot. */
   announced(message: Message, node: number): void {
-    if (this.#isFetching || this.#stopped || this.#options.isInstalling()) return;
-    this.#isFetching = true;
+    if (this.#announcement !== null) {
+      // The copy holds only committed entries, so it serves a later leader too. The core would ignore it under the old term.
+      if (message.term > this.#announcement.term) this.#announcement = message;
+      return;
+    }
+    if (this.#stopped || this.#options.isInstalling()) return;
+    this.#announcement = message;
     const done = (): void => {
-      this.#isFetching = false;
+      this.#announcement = null;
     };
     this.#fetch(message, node).then(done, (error) => {
       done();
@@ -169,7 +175,7 @@ export class SnapshotReceiver {
     };
     const copy = await fetchCopy({ transport, store }, node, isWanted);
     if (copy === null) return;
-    const used = !this.#stopped && this.#offer(message, copy);
+    const used = !this.#stopped && this.#offer(this.#announcement ?? message, copy);
     if (!used) await copy.install.abort();
   }
 

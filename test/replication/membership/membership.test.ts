@@ -162,6 +162,24 @@ t.test(
   },
 );
 
+t.test('snapshot: an election during the transfer does not make the node fetch it again', async (t) => {
+  const cluster = await TestCluster.led(3, small);
+  const away = cluster.followers[0]?.id ?? 0;
+  cluster.crash(away);
+  await fill(cluster, cluster.led.id, 'a', 600);
+  cluster.network.beforeChunk = () => {
+    cluster.network.blocksStreams = true;
+    return new Promise((resolve) => cluster.clock.after(1_000, resolve));
+  };
+  const node = await cluster.start(away);
+  await cluster.until('the transfer has begun', () => cluster.network.blocksStreams);
+  t.ok(await cluster.finish(cluster.led.engine.handOver()));
+  await cluster.propose(cluster.led.id, 'later');
+  await cluster.converge();
+  t.strictSame(node.machine.texts, cluster.led.machine.texts);
+  await cluster.stopAll();
+});
+
 t.test(
   'snapshot: the next start completes an install that a crash interrupted between any two steps',
   async (t) => {
