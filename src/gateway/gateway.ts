@@ -12,6 +12,7 @@ import type { Material } from '../tls/material.ts';
 import type { MaterialSource } from '../tls/transport-security.ts';
 import { api } from './api/api.ts';
 import { Bots, type BotsOptions } from './bots/bots.ts';
+import { DescriptorReserve } from './connections/descriptor-reserve.ts';
 import { listen } from './connections/listen.ts';
 import { TrustedProxies } from './connections/trusted-proxies.ts';
 import { Edge } from './edge.ts';
@@ -49,6 +50,7 @@ export class Gateway {
   readonly #metrics: Metrics;
   readonly #clusterView: ClusterView;
   readonly #proxies: TrustedProxies;
+  readonly #descriptors: DescriptorReserve;
   readonly #auditLog: AuditLog;
   readonly #lines: LinePorts;
   readonly #http: ReturnType<typeof buildHttp>;
@@ -81,14 +83,17 @@ export class Gateway {
     });
     this.#clusterView = this.#buildClusterView();
     this.#proxies = new TrustedProxies(options.config.trustedProxies);
+    this.#descriptors = new DescriptorReserve(clock, logger, counters);
     this.#lines = new LinePorts({
       ...options,
+      descriptors: this.#descriptors,
       edge: this.#edge,
       proxies: this.#proxies,
       tls: this.#tlsOf('chat'),
       origins: () => this.#origins(),
     });
     this.#http = this.#buildHttp();
+    this.#descriptors.guard(this.#http.server);
   }
 
   get isCrowded(): boolean {
@@ -162,6 +167,7 @@ export class Gateway {
       ...(security?.alarms() ?? []),
       ...this.#lines.alarms(),
       ...this.#bots.alarms(),
+      ...this.#descriptors.alarms(),
       ...this.#edge.service.addresses.refusals.alarms(),
     ];
     return alarms.length === 0 ? status : { ...status, alarms: [...status.alarms, ...alarms] };

@@ -7,6 +7,7 @@ import { isLoopback } from '../base/loopback.ts';
 import type { Material } from '../tls/material.ts';
 import type { MaterialSource } from '../tls/transport-security.ts';
 import type { Admission } from './connections/address-limits.ts';
+import type { DescriptorReserve } from './connections/descriptor-reserve.ts';
 import type { TrustedProxies } from './connections/trusted-proxies.ts';
 import type { Edge } from './edge.ts';
 import type { GatewayOptions } from './gateway-options.ts';
@@ -23,6 +24,7 @@ import { policyOf } from './requests/policy.ts';
 
 export interface LinePortsOptions extends GatewayOptions {
   readonly edge: Edge;
+  readonly descriptors: DescriptorReserve;
   readonly proxies: TrustedProxies;
   /** Null: plain text. */
   readonly tls: MaterialSource<Material> | null;
@@ -69,6 +71,7 @@ export class LinePorts {
       timeouts: config.limits,
       tls,
       upgrades: null,
+      descriptors: options.descriptors,
       proxies,
     };
     this.irc = new IrcServer({

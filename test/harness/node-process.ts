@@ -11,6 +11,8 @@ export interface NodeProcessOptions {
   readonly peerListen?: number | undefined;
   /** Directory from `buildPrograms` with another version. */
   readonly programs?: string | undefined;
+  /** A command that replaces itself by Node.js, such as `prlimit`. */
+  readonly wrapper?: readonly string[];
 }
 
 export interface Exit {
@@ -45,7 +47,8 @@ export class NodeProcess {
       logLevel,
       ...(options.peerListen === undefined ? [] : ['--peer-listen', `${options.peerListen}`]),
     ];
-    this.#child = spawn(process.execPath, [...programArguments('node', options.programs), ...flags], {
+    const [command, ...rest] = [...(options.wrapper ?? []), process.execPath];
+    this.#child = spawn(command, [...rest, ...programArguments('node', options.programs), ...flags], {
       cwd: checkout,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: { ...process.env, CONCLAVE_PARENT: 'ipc' },

@@ -185,7 +185,7 @@ export class RealCluster {
   }
 
   /** Starts a node without waiting. */
-  run(id: number): NodeProcess {
+  run(id: number, wrapper: readonly string[] = []): NodeProcess {
     if (this.#running.get(id)?.exit === null) throw new Error(`node ${id} runs already`);
     const node = new NodeProcess({
       id,
@@ -194,6 +194,7 @@ export class RealCluster {
       logLevel: this.#logLevel,
       peerListen: this.node(id).peerListen,
       programs: this.programs.get(id),
+      wrapper,
     });
     this.#running.set(id, node);
     return node;

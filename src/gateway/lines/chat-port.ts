@@ -8,6 +8,7 @@ import type { Material } from '../../tls/material.ts';
 import type { MaterialSource } from '../../tls/transport-security.ts';
 import type { AddressLimits, Admission } from '../connections/address-limits.ts';
 import type { Counters } from '../connections/counters.ts';
+import type { DescriptorReserve } from '../connections/descriptor-reserve.ts';
 import { listen } from '../connections/listen.ts';
 import { ProxyHeaders } from '../connections/proxy-protocol.ts';
 import { refusalText } from '../connections/refusals.ts';
@@ -40,6 +41,7 @@ export interface ChatPortOptions {
   readonly upgrades: UpgradeDetector | null;
   /** Default: none. */
   readonly proxies?: TrustedProxies;
+  readonly descriptors?: DescriptorReserve;
 }
 
 /** WebSocket close code. */
@@ -65,6 +67,7 @@ export class ChatPort {
     this.#refused = new RefusedConnections(options.clock);
     const accept = (socket: Socket): void => this.#accept(socket);
     this.#server = createLineServer(options.tls, options.counters, this.#headers, accept);
+    options.descriptors?.guard(this.#server);
   }
 
   /** Rejects with `CodedError` PORT_IN_USE. Port 0 takes a free one; resolves with the port. */
