@@ -86,7 +86,7 @@ export class Link {
     const delayMs = this.#delay.expectedMs(this.#clock.monotonicMs()) * timings.delayFactor[step];
     return Math.max(
       baseMs,
-      Math.min(timings.maxHandshakeMs, Math.max(baseMs * 2 ** this.#timeouts, delayMs)),
+      Math.min(timings.maxHandshakeMs[step], Math.max(baseMs * 2 ** this.#timeouts, delayMs)),
     );
   }
 

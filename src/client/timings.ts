@@ -10,8 +10,8 @@ export const timings = {
   browserDialMs: 1_200,
   /** Until hello is answered; the node may have to find the leader first. */
   helloMs: 1_000,
-  /** The timeouts above grow up to this. After many failures, Chromium holds a new connection back for up to 5 s. */
-  maxHandshakeMs: 10_000,
+  /** The timeouts above grow up to these. A longer `reach` would delay the return after an outage, by the pauses between TCP's attempts. */
+  maxHandshakeMs: { reach: 2_400, open: 10_000, hello: 10_000 },
   /** See `NetworkDelay`. */
   delay: { maxMs: 8_000, halfLifeMs: 60_000 },
   /** Multiples of the expected delay. */
