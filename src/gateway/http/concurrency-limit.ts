@@ -1,6 +1,9 @@
 import type { ServerResponse } from 'node:http';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 
+/** A client that neither sends nor accepts anything for this long loses its place. Node.js may need twice as long to notice. */
+const defaultStallMs = 120_000;
+
 /** Limits how many operations of a kind run at once, on the node and for one account. */
 export class ConcurrencyLimit {
   readonly #most: number;
@@ -31,12 +34,12 @@ export class ConcurrencyLimit {
   }
 
   /** Released when the response closes. False at the limit. */
-  acquireFor(account: AccountId, response: Pick<ServerResponse, 'destroyed' | 'once'>): boolean {
+  acquireFor(account: AccountId, response: ServerResponse, stallMs = defaultStallMs): boolean {
     const release = this.acquire(account);
     if (release === null) return false;
     // The client may have gone during authentication, in which case there is no further event.
     if (response.destroyed) release();
-    else response.once('close', release);
+    else response.once('close', release).setTimeout(stallMs, () => response.destroy());
     return true;
   }
 

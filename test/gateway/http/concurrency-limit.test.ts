@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer, request, type ServerResponse } from 'node:http';
+import { connect } from 'node:net';
 import t from 'tap';
 import { listen } from '../../../src/gateway/connections/listen.ts';
 import { ConcurrencyLimit } from '../../../src/gateway/http/concurrency-limit.ts';
@@ -57,3 +58,18 @@ t.test(
     t.equal(concurrency.count, 0);
   },
 );
+
+t.test('concurrency: a client that stops reading loses its slot', async (t) => {
+  const server = createServer();
+  t.teardown(() => server.close());
+  const client = connect(await listen(server, '127.0.0.1', 0, 'test'), '127.0.0.1');
+  t.teardown(() => client.destroy());
+  client.write('GET / HTTP/1.1\r\nhost: test\r\n\r\n');
+  const [, response] = await once(server, 'request');
+  const concurrency = new ConcurrencyLimit(1, 1);
+  t.ok(concurrency.acquireFor(1, response, 20));
+  // More than the socket buffers of both sides hold.
+  response.write(Buffer.alloc(16 * 1024 * 1024));
+  await once(response, 'close');
+  t.equal(concurrency.count, 0);
+});
