@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../base/clock.ts';
+import { atMost, type Clock, type Timer } from '../../base/clock.ts';
 import type { ErrorCode } from '../../base/errors.ts';
 import { detectDialect, invitationTaken, type LineDialect, readInvitation } from '../../protocol/detect.ts';
 import type { Line } from '../../protocol/lines.ts';
@@ -71,6 +71,8 @@ export interface LineConnectionOptions {
 /** Lines read ahead before reading pauses. One chunk may exceed it. */
 const readAheadLines = 64;
 const goodbyeMs = 1_000;
+/** Time for a slow network to take the output for a client that has ended its side. */
+const flushMs = 60_000;
 /** Time for the client to read the last lines and close; a reset would discard them. */
 const lingerMs = 2_000;
 /** The same while the node stops. */
@@ -165,10 +167,15 @@ export class LineConnection {
     }
     if (this.#ended && !this.#closing) {
       if (this.#stopping) this.#session?.stopping?.();
-      else await this.#session?.settled();
+      else await this.#sendRest();
       this.end();
     }
     this.#working = false;
+  }
+
+  async #sendRest(): Promise<void> {
+    await this.#session?.settled();
+    await atMost(this.#options.clock, flushMs, this.transport.flushed());
   }
 
   async #answer(line: Line): Promise<void> {
