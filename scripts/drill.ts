@@ -6,7 +6,7 @@ import '../src/cli/program/require-node.ts';
 import { randomInt } from 'node:crypto';
 import { CodedError } from '../src/base/errors.ts';
 import { programCommand } from '../src/base/package-files.ts';
-import type { Program } from '../src/cli/program/arguments.ts';
+import type { Arguments, Program } from '../src/cli/program/arguments.ts';
 import { runDamage } from '../test/harness/drill/damage/damage-drill.ts';
 import { runDrill } from '../test/harness/drill/drill.ts';
 import { runFile } from '../test/harness/drill/file.ts';
@@ -35,6 +35,11 @@ const program: Program = {
     { name: 'file', value: 'MIB', help: 'instead: send a file of that size and kill the leader meanwhile' },
     { name: 'tls', help: 'TLS on every port' },
     { name: 'production', help: 'the profile "production": TLS, and its limits for each address' },
+    {
+      name: 'round-trip',
+      value: 'MS',
+      help: 'delay between the nodes, as between distant sites; without TLS',
+    },
     { name: 'rate', value: 'R', help: 'sends a second, all writers together (default 400)' },
     { name: 'writers', value: 'W', help: 'accounts that write (default 4)' },
     { name: 'nodes', value: '1|3|5', help: 'nodes of the cluster (default 3)' },
@@ -56,23 +61,33 @@ const { numbers, args, json } = readCommandLine(program, (given) => ({
     file: given.integer('file', 1, 16_000) ?? null,
     rounds: given.integer('rounds', 1, 100) ?? 3,
     changes: given.integer('changes', 1, 1_000) ?? 50,
+    roundTripMs: roundTripOf(given),
     rate: given.integer('rate', 1, 20_000) ?? 400,
     writers: given.integer('writers', 1, 64) ?? 4,
-    nodes: nodesOf(
-      given.text('nodes') ?? '3',
-      ['hang', 'transfers'].find((flag) => given.has(flag)),
-    ),
+    nodes: nodesOf(given.text('nodes') ?? '3', firstGiven(given, ['hang', 'transfers'])),
     seed: given.integer('seed', 0, 2 ** 32) ?? randomInt(2 ** 31),
   },
   args: given,
   json: given.has('json'),
 }));
 
+function firstGiven(given: Arguments, flags: readonly string[]): string | undefined {
+  return flags.find((flag) => given.has(flag) || given.text(flag) !== undefined);
+}
+
 /** `flag`: one that was given and needs a second node. */
 function nodesOf(text: string, flag: string | undefined): number {
   if (flag !== undefined && text === '1') throw new CodedError('USAGE', `--${flag} needs 3 or 5 nodes`);
   if (/^[135]$/.test(text)) return Number(text);
   throw new CodedError('USAGE', `--nodes must be 1 or 3 or 5, not "${text}"`);
+}
+
+function roundTripOf(given: Arguments): number {
+  const roundTripMs = given.integer('round-trip', 1, 250) ?? 0;
+  const other = firstGiven(given, ['tls', 'production', 'damage']);
+  if (roundTripMs > 0 && other !== undefined)
+    throw new CodedError('USAGE', `--round-trip and --${other} exclude each other`);
+  return roundTripMs;
 }
 
 const tell = (line: string): void => {
@@ -139,8 +154,17 @@ await runToEnd(async () => {
   const pace = args.has('mix') ? 'one message after the other' : `${numbers.rate} sends a second`;
   tell(`seed ${numbers.seed}: ${what}, ${pace}, ${cluster.nodes} nodes${tls ? ', over TLS' : ''}`);
   const report = await withCluster<Report>(
-    { ...cluster, tls, config: { ...profile, ...cluster.config }, label: 'drill' },
-    run,
+    {
+      proxied: numbers.roundTripMs > 0,
+      ...cluster,
+      tls,
+      config: { ...profile, ...cluster.config },
+      label: 'drill',
+    },
+    (at) => {
+      if (at.proxy !== null) at.proxy.roundTripMs = numbers.roundTripMs;
+      return run(at);
+    },
     (result) => result.failures.length > 0,
   );
   return say(report);

@@ -35,6 +35,8 @@ export class PeerProxy {
   /** Directed pairs: "from>to". */
   readonly #silent = new Set<string>();
   #partitionCount = 0;
+  /** Added to all data between two nodes. Lowering it would reorder data. */
+  roundTripMs = 0;
 
   /** Listens on all ports. Rejects when one is in use. */
   static async open(routes: readonly Route[]): Promise<PeerProxy> {
@@ -100,14 +102,21 @@ export class PeerProxy {
   }
 
   #forward(source: Socket, sink: Socket, way: string): void {
-    source.on('data', (chunk) => {
-      if (!sink.write(chunk)) source.pause();
-    });
+    source.on('data', (chunk) =>
+      this.#delay(() => {
+        if (!sink.write(chunk)) source.pause();
+      }),
+    );
     sink.on('drain', () => {
       if (!this.#silent.has(way)) source.resume();
     });
-    source.on('end', () => sink.end());
-    source.on('close', () => sink.destroy());
+    source.on('end', () => this.#delay(() => sink.end()));
+    source.on('close', () => this.#delay(() => sink.destroy()));
+  }
+
+  #delay(action: () => void): void {
+    if (this.roundTripMs === 0) action();
+    else setTimeout(action, this.roundTripMs / 2);
   }
 
   #enforce(): void {

@@ -24,6 +24,26 @@ t.test('bench: refuses flags that would be ignored', async (t) => {
   t.match(await run('bench', '--picture', 'a.svg'), { code: 64, err: /--picture needs --peers/ });
 });
 
+t.test('drill: refuses flags that do not fit together', async (t) => {
+  t.match(await run('drill', '--round-trip', '9', '--damage', '1'), { code: 64, err: /exclude each other/ });
+  t.match(await run('drill', '--transfers', '1', '--nodes', '1'), { code: 64, err: /needs 3 or 5 nodes/ });
+});
+
+t.test('drill: with --round-trip, an outage takes several of them', async (t) => {
+  const { code, out, err } = await run(
+    'drill',
+    '--round-trip',
+    '90',
+    '--kills',
+    '1',
+    '--rate',
+    '50',
+    '--json',
+  );
+  t.equal(code, 0, err);
+  t.ok(JSON.parse(out).maxMs > 3 * 90);
+});
+
 t.test('drill and bench: they print help and version, and refuse invalid flags in one line', async (t) => {
   const [help, version, unknown, outside, notNumber] = await Promise.all([
     run('drill', '--help'),
