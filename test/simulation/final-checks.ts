@@ -65,10 +65,14 @@ const hiddenFromClients: ReadonlySet<FaultKind> = new Set([
   'client-anew',
 ]);
 
-function faultTimesOf({ plan, injector }: FinishedRun): FaultTimes {
-  const noticed = [...injector.firstMs].filter(([kind]) => !hiddenFromClients.has(kind));
+function faultTimesOf({ plan, injector, watch }: FinishedRun): FaultTimes {
+  const noticed = [...injector.firstMs]
+    .filter(([kind]) => !hiddenFromClients.has(kind))
+    .map(([, atMs]) => atMs);
+  // Small appends lose entries. A follower may then need a snapshot, which hides the outcomes of its proposals.
+  if (plan.smallAppends === true && watch.firstInstallMs !== null) noticed.push(watch.firstInstallMs);
   return {
-    sinceMs: noticed.length === 0 ? null : Math.min(...noticed.map(([, atMs]) => atMs)),
+    sinceMs: noticed.length === 0 ? null : Math.min(...noticed),
     fullSinceMs: injector.firstMs.get('full-disk') ?? null,
     giveUpMs: plan.giveUpMs,
   };

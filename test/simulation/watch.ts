@@ -36,6 +36,8 @@ export class Watch {
   readonly state = new ReferenceState();
   readonly #times = new EntryClock();
   readonly findings: Finding[] = [];
+  /** When a node first installed a snapshot. */
+  firstInstallMs: number | null = null;
   readonly #terms = new TermsAndVotes();
   readonly #world: World;
   readonly #events: Tally;
@@ -237,7 +239,10 @@ export class Watch {
       },
       takeChanges: () => machine.takeChanges(),
       load: async (rows, clusterMs) => {
-        if (loads++ > 0) this.#events.add('snapshots installed');
+        if (loads++ > 0) {
+          this.#events.add('snapshots installed');
+          this.firstInstallMs ??= this.#world.nowMs;
+        }
         const seen = new Map<string, number>();
         await machine.load(recordRows(rows, seen), clusterMs);
         if (seen.size > 0 || markIndex() > 0) this.report(this.state.checkRows(node, markIndex(), seen));
