@@ -48,4 +48,16 @@ await inBrowser({ label: 'tabs', nodes: 1 }, async (env) => {
     t.ok(await isValid(await sessionOf(await openTab(closed))), 'the restored tab is logged in');
     t.same(errors, []);
   });
+
+  t.test(
+    'tabs: a page connects although the browser delays its WebSockets after many failures',
+    async (t) => {
+      const { page } = await env.open(env.url(1));
+      // As during an outage. From sixteen failures on, Chromium holds each attempt back for one to five seconds.
+      await page.evaluate(`Promise.all(Array.from({ length: 32 }, () => new Promise((resolve) => {
+      new WebSocket('ws://' + location.host + '/healthz/none').onclose = () => resolve();
+    })))`);
+      await t.resolves(logInOn(page, 'ann', 'pw'));
+    },
+  );
 });
