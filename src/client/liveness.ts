@@ -27,8 +27,11 @@ export function checkLiveness(
   nowMs: number,
 ): Liveness {
   if (nowMs < nextCheckMs(signs, waitingSinceMs, isProbing)) return 'alive';
-  if (signs.pingedMs === null || (isLate && !isProbing)) return 'ping';
-  return isProbing ? 'dead' : 'probe';
+  if (signs.pingedMs === null) return 'ping';
+  if (isProbing) return 'dead';
+  // In a hidden tab every check is late, so lateness excuses only a limited silence.
+  const excusedMs = timings.silentMs + signs.slackMs * timings.silentSlackFactor;
+  return isLate && signs.pingedMs - signs.receivedMs < excusedMs ? 'ping' : 'probe';
 }
 
 /** Until then, `checkLiveness` returns `alive`. */

@@ -1,4 +1,4 @@
-/** A client that is far from its nodes, or has little bandwidth. */
+/** A client that is far from its nodes, has little bandwidth, or has throttled timers. */
 import t, { type Test } from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
 import { Client } from '../../src/client/client.ts';
@@ -124,3 +124,30 @@ t.test('slow network: does not repeat messages that still wait to be transmitted
   await clock.advance(60_000);
   t.strictSame([client.pending, timesHeard('send')], [0, 1_000]);
 });
+
+for (const [everyMs, withinMs] of [
+  [1_000, 15_000],
+  [60_000, 130_000],
+] as const) {
+  t.test(`hidden tab: leaves a silent node although its timers run only every ${everyMs} ms`, async (t) => {
+    const clock = new VirtualClock();
+    const cluster = new FakeCluster(clock, 3);
+    const throttled = {
+      monotonicMs: () => clock.monotonicMs(),
+      wallMs: () => clock.wallMs(),
+      after: (delayMs: number, action: () => void) =>
+        clock.after(delayMs + everyMs - ((clock.monotonicMs() + delayMs) % everyMs), action),
+    };
+    const ports = { clock: throttled, dialer: cluster, random: seededRandom(7), secrets: countingSecrets() };
+    const client = new Client({ ...ports, nodes: cluster.addresses });
+    t.teardown(() => client.close());
+    await clock.advance(5.5 * everyMs);
+    const dials = cluster.dialled.length;
+    await clock.advance(30 * everyMs);
+    t.strictSame([client.node, cluster.dialled.length], [1, dials], 'it stays with a node that answers');
+    cluster.freeze(1);
+    cluster.setLeader(2);
+    await clock.advance(withinMs);
+    t.ok([2, 3].includes(client.node ?? 0));
+  });
+}
