@@ -24,6 +24,7 @@ import {
 import { Inbox, type MessageHandler } from './inbox.ts';
 import { Listeners } from './listeners.ts';
 import { MessageStream } from './message-stream.ts';
+import { NetworkDelay } from './network-delay.ts';
 import type { FileSource, FileTaker } from './ports.ts';
 import { RequestQueue } from './request-queue.ts';
 import { ServerPool } from './server-pool.ts';
@@ -67,8 +68,10 @@ export class Client extends ClientRequests {
     this.#wakeTimer = new WakeTimer(clock, (lateMs) => this.#work(lateMs));
     this.#name = options.name;
     if (options.onStatus !== undefined) this.#statusListeners.add(options.onStatus);
+    const delay = new NetworkDelay();
     this.#queue = new RequestQueue({
       random,
+      delay,
       giveUpMs: options.giveUpMs ?? Number.POSITIVE_INFINITY,
       readGiveUpMs: options.readGiveUpMs ?? limits.operationMs,
       extendsReads: options.readGiveUpMs === undefined,
@@ -103,7 +106,7 @@ export class Client extends ClientRequests {
       reconnect: () => this.#connector.reconnect(),
     });
     const pool = new ServerPool(options.nodes, random);
-    this.#connector = new Connector({ pool, dialer, clock, random }, this.#host());
+    this.#connector = new Connector({ pool, dialer, clock, random, delay }, this.#host());
     this.#files =
       options.files === undefined
         ? null

@@ -18,17 +18,13 @@ import { DrainingLink } from './draining-link.ts';
 import { LeaderMove } from './leader-move.ts';
 import { Link, type LinkPorts } from './link.ts';
 import { checkLiveness, nextCheckMs } from './liveness.ts';
-import { NetworkDelay } from './network-delay.ts';
-import type { Dialer } from './ports.ts';
 import { Rotation } from './rotation.ts';
 import { backOffMs, type Server, type ServerPool } from './server-pool.ts';
 import { Standby } from './standby.ts';
 import { timings } from './timings.ts';
 
-export interface ConnectorOptions {
+export interface ConnectorOptions extends LinkPorts {
   readonly pool: ServerPool;
-  readonly dialer: Dialer;
-  readonly clock: Clock;
   readonly random: Random;
 }
 
@@ -59,7 +55,7 @@ export class Connector {
 
   constructor(options: ConnectorOptions, host: ConnectorHost) {
     this.#pool = options.pool;
-    this.#linkPorts = { ...options, delay: new NetworkDelay() };
+    this.#linkPorts = options;
     this.#clock = options.clock;
     this.#random = options.random;
     this.#host = host;

@@ -132,7 +132,7 @@ export class Link {
     this.welcome = welcome;
     this.setLeader(welcome.leader);
     // Opening takes at least two round trips, and a welcome one.
-    this.#delay.roundTripMs = Math.min(this.#openingMs / 2, this.receivedMs - (this.helloSentMs ?? 0));
+    this.#delay.connected(Math.min(this.#openingMs / 2, this.receivedMs - (this.helloSentMs ?? 0)));
   }
 
   /** Whether a login was answered on another connection after this one sent hello, so that its welcome may be outdated. */
@@ -253,8 +253,7 @@ export class Link {
   #pongReceived(pong: Pong): void {
     this.#congestion?.answered(pong, this.receivedMs);
     this.#congestion = null;
-    if (--this.#unansweredPings === 0)
-      this.#delay.roundTripMs = Math.min(this.#delay.roundTripMs, this.receivedMs - this.#lastPingMs);
+    if (--this.#unansweredPings === 0) this.#delay.answered(this.receivedMs - this.#lastPingMs);
   }
 
   #lost(reason: string): void {

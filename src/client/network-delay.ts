@@ -3,9 +3,19 @@ import { timings } from './timings.ts';
 
 export class NetworkDelay {
   /** The shortest round trip of the connection in use. */
-  roundTripMs = 0;
+  #roundTripMs = 0;
   #peakMs = 0;
   #peakAtMs = 0;
+
+  /** Starts again with each connection, since the client may be on another network. */
+  connected(roundTripMs: number): void {
+    this.#roundTripMs = roundTripMs;
+  }
+
+  /** Corrects the estimate from the handshake, which is too high after an election and on a busy machine. */
+  answered(roundTripMs: number): void {
+    this.#roundTripMs = Math.min(this.#roundTripMs, roundTripMs);
+  }
 
   /** Records a silence after a ping. On a slow network it is long while a large frame arrives, or a lost packet is repeated. */
   observe(silenceMs: number, nowMs: number): void {
@@ -14,7 +24,7 @@ export class NetworkDelay {
   }
 
   expectedMs(nowMs: number): number {
-    return Math.min(timings.delay.maxMs, Math.max(2 * this.roundTripMs, this.#recentPeakMs(nowMs)));
+    return Math.min(timings.delay.maxMs, Math.max(2 * this.#roundTripMs, this.#recentPeakMs(nowMs)));
   }
 
   #recentPeakMs(nowMs: number): number {

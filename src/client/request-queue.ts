@@ -16,6 +16,7 @@ import type { ChangeRequest, ClientRequest } from '../protocol/operations.ts';
 import { isRead } from '../protocol/request-kinds.ts';
 import { joinLists, type Reply } from '../protocol/requests.ts';
 import { callSafely } from './listeners.ts';
+import type { NetworkDelay } from './network-delay.ts';
 import {
   fitsFrame,
   isCertainlyUndone,
@@ -45,6 +46,7 @@ const maxWallMs = 2 ** 42;
 
 export interface QueueOptions {
   readonly random: Random;
+  readonly delay?: NetworkDelay;
   /** A change without an answer is given up after this time; may be infinite. */
   readonly giveUpMs: number;
   readonly readGiveUpMs: number;
@@ -184,8 +186,7 @@ export class RequestQueue {
       return 'unserved';
     }
     if (reply.ok) {
-      this.#progress.atMs = nowMs;
-      if (pending.parts === null) this.#progress.sentMs = pending.atMs;
+      this.#recordProgress(pending, nowMs);
       if (reply.more === true) {
         pending.parts ??= [];
         pending.parts.push(reply.value);
@@ -215,6 +216,14 @@ export class RequestQueue {
     const when = retryAfterMs === undefined ? {} : { retryAfterMs };
     this.#settle(pending, { kind: 'rejection', code, text, ...when });
     return 'settled';
+  }
+
+  #recordProgress({ parts, attempts, atMs, uncertain }: Pending, nowMs: number): void {
+    this.#progress.atMs = nowMs;
+    if (parts !== null) return;
+    this.#progress.sentMs = atMs;
+    // The answer to a repeated request may belong to an earlier attempt.
+    if (attempts === 1 && !uncertain) this.#options.delay?.answered(nowMs - atMs);
   }
 
   /** Marks everything that was sent on the lost connection to be sent again at once. */

@@ -2,6 +2,7 @@ import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
 import { Connector } from '../../src/client/connector.ts';
 import type { ConnectorHost } from '../../src/client/connector-host.ts';
+import { NetworkDelay } from '../../src/client/network-delay.ts';
 import type { Dialer, SocketListener } from '../../src/client/ports.ts';
 import { ServerPool } from '../../src/client/server-pool.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
@@ -32,7 +33,10 @@ t.test('connector: work() always schedules its next call for a later time', asyn
     },
   };
   const addresses = [1, 2, 3].map((port) => ({ host: '127.0.0.1', port }));
-  const connector = new Connector({ pool: new ServerPool(addresses, random), dialer, clock, random }, quiet);
+  const connector = new Connector(
+    { pool: new ServerPool(addresses, random), dialer, clock, random, delay: new NetworkDelay() },
+    quiet,
+  );
   connector.start();
   const first = dialled[0];
   if (first === undefined) throw new Error('no node was dialled');

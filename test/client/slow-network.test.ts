@@ -112,6 +112,16 @@ for (const [frames, entriesPerReply] of [
   });
 }
 
+t.test('slow network: one quick answer outweighs a slow handshake', async (t) => {
+  const network = { roundTripMs: 100, kbitPerSecond: 10_000 };
+  const { cluster, client, outcomeWithin } = await ann(t, network);
+  network.roundTripMs = 2;
+  t.equal(await outcomeWithin(100, client.send('ann', 'hello')), 'receipt');
+  cluster.freeze(1);
+  cluster.setLeader(2);
+  t.equal(await outcomeWithin(400, client.send('ann', 'hello')), 'receipt');
+});
+
 t.test('slow network: waits for a reply behind missed messages', async (t) => {
   const { cluster, client, outcomeWithin } = await ann(t, { roundTripMs: 300, kbitPerSecond: 400 });
   for (let at = 0; at < 15; at++) cluster.post('bob', 'ann', 'x'.repeat(30_000));
