@@ -81,7 +81,7 @@ export class Run {
       peers: this.#peers,
       clients,
       watch: this.watch,
-      wiring: plan.smallAppends === true ? limitAppends(wiring) : wiring,
+      wiring: plan.smallAppends === true ? limitAppends(wiring, () => this.world.nowMs < plan.endMs) : wiring,
       random: stream(7),
       onDiscarded: () => this.happened.add('states given up'),
     };
@@ -344,8 +344,11 @@ export class Run {
   }
 }
 
-function limitAppends(wiring: Wiring): Wiring {
-  return { ...wiring, transport: (transport, place) => wiring.transport(withSmallAppends(transport), place) };
+function limitAppends(wiring: Wiring, isActive: () => boolean): Wiring {
+  return {
+    ...wiring,
+    transport: (transport, place) => wiring.transport(withSmallAppends(transport, isActive), place),
+  };
 }
 
 function configOf(ids: readonly number[], { timings, compaction }: Plan): ReturnType<typeof parseConfig> {

@@ -5,11 +5,11 @@
 import { decodeFrame, encodeFrame } from '../../src/replication/formats/peer-frames.ts';
 import type { PeerTransport } from '../../src/replication/ports/peer-transport.ts';
 
-export function withSmallAppends(transport: PeerTransport): PeerTransport {
+export function withSmallAppends(transport: PeerTransport, isActive = () => true): PeerTransport {
   const send = transport.send.bind(transport);
   transport.send = (node, lane, frame) => {
     const decoded = decodeFrame(frame);
-    if (decoded?.kind !== 'raft') return send(node, lane, frame);
+    if (decoded?.kind !== 'raft' || !isActive()) return send(node, lane, frame);
     const messages = decoded.messages.map((message) =>
       message.type === 'MsgApp' ? { ...message, entries: message.entries.slice(0, 1) } : message,
     );
