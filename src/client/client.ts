@@ -321,7 +321,10 @@ export class Client extends ClientRequests {
       },
       disconnected: () => this.#queue.disconnected(this.#clock.monotonicMs()),
       received: (frame) => this.#received(frame),
-      sessionEnded: () => this.#keeper.lost('ended'),
+      sessionEnded: () => {
+        // Its own request may have ended it through the previous node. The next connection gets that answer.
+        if (!this.#queue.isEnding) this.#keeper.lost('ended');
+      },
       status: (status) => this.#statusListeners.emit(status),
       waitingSinceMs: () => this.#queue.oldestSentMs(),
       hasRequests: () => this.#queue.size > 0,

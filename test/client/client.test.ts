@@ -923,6 +923,21 @@ t.test(
   },
 );
 
+t.test(
+  'client: learns that it deleted its account, although the end of the session arrives first',
+  async (t) => {
+    const { clock, cluster, client, kinds } = await loggedIn();
+    cluster.losesReplies = 1;
+    const deleted = client.deleteAccount('ann');
+    cluster.tellUser('ann', { ev: 'closing', code: 'SESSION_ENDED', text: 'deleted' });
+    await clock.advance(10);
+    cluster.kill(1);
+    cluster.setLeader(2);
+    t.match(await within(clock, 1_000, deleted), { kind: 'receipt' });
+    t.notOk(kinds().includes('session-lost'));
+  },
+);
+
 t.test('client: a restarted program resumes its session, its request numbers and its cursor', async (t) => {
   const first = await loggedIn();
   const { cluster, clock } = first;
