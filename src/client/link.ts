@@ -236,7 +236,7 @@ export class Link {
   #received(text: string): void {
     if (this.#state === 'closed') return;
     this.receivedMs = this.#clock.monotonicMs();
-    this.recordSilence(this.receivedMs);
+    if (!this.#delay.isLocal) this.recordSilence(this.receivedMs);
     this.pingedMs = null;
     const frames = parseFrames(text);
     if (frames === null) {

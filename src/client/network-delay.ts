@@ -7,6 +7,11 @@ export class NetworkDelay {
   #peakMs = 0;
   #peakAtMs = 0;
 
+  /** On a local network, a late pong means that a process was held up. That must not delay the next failover. */
+  get isLocal(): boolean {
+    return this.#roundTripMs < timings.delay.localMs;
+  }
+
   /** Starts again with each connection, since the client may be on another network. */
   connected(roundTripMs: number): void {
     this.#roundTripMs = roundTripMs;

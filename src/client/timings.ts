@@ -13,7 +13,7 @@ export const timings = {
   /** The timeouts above grow up to these. A longer `reach` would delay the return after an outage, by the pauses between TCP's attempts. */
   maxHandshakeMs: { reach: 2_400, open: 10_000, hello: 10_000 },
   /** See `NetworkDelay`. */
-  delay: { maxMs: 8_000, halfLifeMs: 60_000 },
+  delay: { maxMs: 8_000, halfLifeMs: 60_000, localMs: 10 },
   /** Multiples of the expected delay. */
   delayFactor: { pong: 2, reach: 2, open: 4, hello: 3 },
   /** Silence before a ping, with and without an unanswered request. */

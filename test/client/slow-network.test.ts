@@ -112,11 +112,16 @@ for (const [frames, entriesPerReply] of [
   });
 }
 
-t.test('slow network: one quick answer outweighs a slow handshake', async (t) => {
+t.test('fast network: neither a slow handshake nor a stall delays the next failover', async (t) => {
   const network = { roundTripMs: 100, kbitPerSecond: 10_000 };
   const { cluster, client, outcomeWithin } = await ann(t, network);
   network.roundTripMs = 2;
   t.equal(await outcomeWithin(100, client.send('ann', 'hello')), 'receipt');
+  cluster.freeze(1);
+  const held = client.send('ann', 'hello');
+  t.equal(await outcomeWithin(340, held), 'none');
+  cluster.thaw(1);
+  t.equal(await outcomeWithin(100, held), 'receipt');
   cluster.freeze(1);
   cluster.setLeader(2);
   t.equal(await outcomeWithin(400, client.send('ann', 'hello')), 'receipt');
