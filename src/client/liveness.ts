@@ -29,7 +29,7 @@ export function checkLiveness(
   if (nowMs < nextCheckMs(signs, waitingSinceMs, isProbing)) return 'alive';
   if (signs.pingedMs === null) return 'ping';
   if (isProbing) return 'dead';
-  // In a hidden tab every check is late, so lateness excuses only a limited silence.
+  // In a hidden tab every check can be late, so lateness excuses only a limited silence.
   const excusedMs = timings.silentMs + signs.slackMs * timings.silentSlackFactor;
   return isLate && signs.pingedMs - signs.receivedMs < excusedMs ? 'ping' : 'probe';
 }

@@ -22,7 +22,7 @@ import type { SharedReads } from './shared-reads.ts';
 export const backlogMessages = 4_096;
 /** Disconnects a client that accepts nothing from a full window for this long. */
 export const stallMs = 1_000;
-/** The same until it has taken what it missed. A slow network needs many seconds for a window, and a new connection would fare no better. */
+/** Replaces `stallMs` until the client has its missed messages. A slow network needs many seconds for a window, on any connection. */
 export const catchUpStallMs = 60_000;
 const pauseMs = 5;
 

@@ -59,7 +59,7 @@ function openFilesLimit(): number {
   return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY);
 }
 
-/** Node.js has no public way to it. -1 if the socket is closed. */
+/** Node.js has no public API for a socket's descriptor. -1 if the socket is closed. */
 function descriptorOf(socket: Socket & { readonly _handle?: { readonly fd?: number } | null }): number {
   return socket._handle?.fd ?? -1;
 }

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 
-/** A client that neither sends nor accepts anything for this long loses its place. Node.js may need twice as long to notice. */
+/** A client that neither sends nor accepts anything for this long is disconnected. Node.js may need twice as long to notice. */
 const defaultStallMs = 120_000;
 
 /** Limits how many operations of a kind run at once, on the node and for one account. */

@@ -1,4 +1,4 @@
-/** Keeps the connection of a finished stream for the next one. A new one needs about nine round trips for a chunk of a file. */
+/** Keeps the connection of a finished stream for the next one. A new one costs several round trips for handshakes and slow start. */
 import type { Later, StreamChannel } from './stream-frames.ts';
 
 /** Well below the silence after which the other node closes the connection. */
