@@ -38,7 +38,7 @@ export class Core {
 
   /** Can be sent before pending writes are durable. */
   messages: Message[] = [];
-  /** Votes and append acknowledgements: sent only after all earlier writes are durable. */
+  /** Votes, append acknowledgements and some vote requests: sent only after all earlier writes are durable. */
   messagesAfterAppend: Message[] = [];
   readStates: ReadState[] = [];
 
@@ -113,6 +113,10 @@ export class Core {
       case 'MsgVoteResp':
       case 'MsgPreVoteResp':
         this.messagesAfterAppend.push(message);
+        return;
+      case 'MsgVote':
+        // A vote can arrive after a crash, and must not rest on entries that the crash has lost.
+        (this.log.unstable.length > 0 ? this.messagesAfterAppend : this.messages).push(message);
         return;
       default:
         assert(message.to !== this.id, 'only acknowledgements are sent to oneself');

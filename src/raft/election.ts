@@ -72,7 +72,8 @@ export function countVote(core: Core, from: MemberId, type: MessageType, granted
     case 'won':
       if (core.role === 'pre-candidate') {
         campaign(core, 'election');
-      } else {
+      } else if (core.tracker.hasVoted(core.id)) {
+        // The term is durable now. A leader that lost it in a crash could lead it again, with other entries.
         core.becomeLeader();
         openTerm(core);
         broadcastAppend(core);

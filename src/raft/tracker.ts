@@ -151,6 +151,10 @@ export class Tracker {
     if (!this.#votes.has(id)) this.#votes.set(id, granted);
   }
 
+  hasVoted(id: MemberId): boolean {
+    return this.#votes.has(id);
+  }
+
   tally(): VoteTally {
     let granted = 0;
     let rejected = 0;

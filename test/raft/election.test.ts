@@ -346,3 +346,27 @@ t.test('node: an invalid configuration is rejected at the start', (t) => {
   }
   t.end();
 });
+
+t.test('election: a majority of other votes elects a candidate only when its own is durable', (t) => {
+  const candidate = new Member(1, confOf(three), { preVote: false });
+  candidate.raw.campaign();
+  t.match(candidate.takeReady(), [{ type: 'MsgVote' }, { type: 'MsgVote' }], 'requests do not wait');
+  for (const from of [2, 3]) candidate.raw.step(makeMessage('MsgVoteResp', 1, from, candidate.term));
+  t.equal(candidate.role, 'candidate');
+  for (const own of candidate.write()) candidate.raw.step(own);
+  t.equal(candidate.role, 'leader');
+  t.end();
+});
+
+t.test('election: a vote request waits until the entry that it names is durable', (t) => {
+  const candidate = new Member(1, confOf(three), { preVote: false });
+  const entries = [{ index: 2, term: 2, type: 'normal', data: new Uint8Array(0) }] as const;
+  candidate.raw.step(makeMessage('MsgApp', 1, 2, 2, { index: 1, logTerm: 1, entries }));
+  candidate.raw.campaign();
+  t.same(candidate.takeReady(), []);
+  t.match(
+    candidate.write().filter(({ type }) => type === 'MsgVote'),
+    [2, 3].map((to) => ({ to, index: 2, logTerm: 2 })),
+  );
+  t.end();
+});

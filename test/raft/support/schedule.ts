@@ -200,6 +200,8 @@ export class Schedule {
   #checkLeader(member: Member): void {
     const { role, term } = member.raw.basicStatus();
     if (role !== 'leader') return;
+    if (member.log.initialState().hardState.term < term)
+      throw new Error(`${member.id} leads term ${term}, which is not on its disk`);
     const known = this.#leaderOf.get(term) ?? member.id;
     if (known !== member.id) throw new Error(`${known} and ${member.id} both lead term ${term}`);
     this.#leaderOf.set(term, member.id);
