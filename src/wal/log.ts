@@ -153,11 +153,8 @@ class DiskLog implements LogStore {
       const batch = this.#currentBatch();
       const lengthBefore = batch.length;
       batch.mayBlock = write.mayBlock === true;
-      if (hardState !== null) {
-        batch.addHardState(hardState);
-        this.#hardState = hardState;
-      }
-      for (const entry of entries) batch.addEntry(entry);
+      batch.addWrite(write, this.#lastIndex);
+      this.#hardState = hardState ?? this.#hardState;
       const last = entries.at(-1);
       if (last !== undefined) {
         this.#lastIndex = last.index;

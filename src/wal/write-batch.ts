@@ -1,5 +1,6 @@
 import { assert } from '../base/assert.ts';
 import type { Entry, HardState } from '../raft/types.ts';
+import type { LogWrite } from './log-store.ts';
 import {
   ENTRY_BYTES,
   HARD_STATE_BYTES,
@@ -84,7 +85,23 @@ export class WriteBatch {
     this.#add(recordTypes.hardState, putHardState(this.#view, at, state));
   }
 
-  addEntry(entry: Entry): void {
+  /**
+   * A crash can end the log after any record. So the hard state precedes its entries, which depend on its term and commit index. But a
+   * commit index must not cover entries that are about to be replaced: it follows the first new entry, which removes them.
+   */
+  addWrite({ hardState, entries }: LogWrite, lastIndex: number): void {
+    const first = entries[0];
+    const coversReplaced =
+      hardState !== null && first !== undefined && first.index <= Math.min(lastIndex, hardState.commit);
+    if (coversReplaced) {
+      this.addHardState({ ...hardState, commit: first.index - 1 });
+      this.#addEntry(first);
+    }
+    if (hardState !== null) this.addHardState(hardState);
+    for (const entry of coversReplaced ? entries.slice(1) : entries) this.#addEntry(entry);
+  }
+
+  #addEntry(entry: Entry): void {
     const at = this.#reserve(ENTRY_BYTES + entry.data.length);
     this.#add(recordTypes.entry, putEntry(this.#view, this.#bytes, at, entry));
   }

@@ -105,7 +105,7 @@ export class TestCluster {
   /** The program that a node runs after its next start. Default: this one. */
   readonly programs = new Map<number, OtherProgram>();
   /** Duration of each sync in milliseconds of the virtual clock. */
-  syncMs: (() => number) | null = null;
+  syncMs: ((node: number) => number) | null = null;
 
   constructor(count: number, overrides: Overrides = {}, seed = 1) {
     this.#ids = Array.from({ length: count }, (_, i) => i + 1);
@@ -177,7 +177,7 @@ export class TestCluster {
     const clock = new MortalClock(this.clock);
     const random = seededRandom(1_000 * ++this.#starts + this.#random.below(1_000));
     const { disk } = machine;
-    this.#watch(machine);
+    this.#watch(id, machine);
     const toy = new ToyMachine();
     const { identity, store, log, discarded, isLoaded } = await openDataDirectory({
       machine: toy,
@@ -251,10 +251,10 @@ export class TestCluster {
     };
   }
 
-  #watch({ disk, databases }: Machine): void {
+  #watch(id: number, { disk, databases }: Machine): void {
     disk.before = async ({ kind, path }) => {
       if (kind === 'remove') databases.delete(`/${path}`);
-      const waitMs = kind === 'sync' ? (this.syncMs?.() ?? 0) : 0;
+      const waitMs = kind === 'sync' ? (this.syncMs?.(id) ?? 0) : 0;
       if (waitMs > 0) await new Promise<void>((resolve) => this.clock.after(waitMs, resolve));
     };
   }
