@@ -4,7 +4,7 @@ import type { SequenceMap } from '../../base/sequence-map.ts';
 import type { Row } from '../rows/changes.ts';
 import { encodeSession, type RecordedAnswer, rowPrefix, type SessionData } from '../rows/row-codec.ts';
 import type { TokenId } from '../vocabulary/token-types.ts';
-import type { AccountId, SessionId } from '../vocabulary/types.ts';
+import type { AccountId, RejectionCode, SessionId } from '../vocabulary/types.ts';
 import type { SessionView } from '../vocabulary/view.ts';
 
 export class Session implements SessionView, SessionData, Row {
@@ -90,6 +90,11 @@ export class Session implements SessionView, SessionData, Row {
 
   get answers(): SequenceMap<RecordedAnswer> {
     return this.#answers;
+  }
+
+  rejectionOf(sequence: number): RejectionCode | null {
+    const result = this.#answers.get(sequence)?.result;
+    return result?.ok === false ? result.code : null;
   }
 
   answered(sequence: number): boolean {

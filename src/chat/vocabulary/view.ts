@@ -20,6 +20,7 @@ import type {
   ListedAccount,
   MembershipData,
   NamedAccount,
+  RejectionCode,
   SessionId,
 } from './types.ts';
 
@@ -159,6 +160,8 @@ export interface SessionView {
   readonly highest: number;
   /** Whether the answer to that number is stored. A retry gets it. */
   answered(sequence: number): boolean;
+  /** Null unless that answer is a rejection. */
+  rejectionOf(sequence: number): RejectionCode | null;
 }
 
 export type ConversationView = DirectView | GroupView | LobbyView;

@@ -112,6 +112,19 @@ export class Authentication {
     request: Request<'login'>,
     numbering: Numbering | null,
   ): Promise<Reply> {
+    const reply = await this.#login(context, request, numbering);
+    if (numbering === null || reply.kind !== 'rejection' || reply.code !== 'CONFLICT') return reply;
+    // The command names the account by its id. So a retry differs if the account was created or deleted since the first attempt.
+    const session = this.#options.view.session(numbering.session);
+    const hasFailed = session === undefined || session.rejectionOf(numbering.sequence) === 'BAD_CREDENTIALS';
+    return hasFailed ? rejection('BAD_CREDENTIALS') : reply;
+  }
+
+  async #login(
+    context: ConnectionContext,
+    request: Request<'login'>,
+    numbering: Numbering | null,
+  ): Promise<Reply> {
     const { view, hasher, policy, guard, barrier, propose, addresses } = this.#options;
     if (numbering === null && context.identity !== null) return rejection('ALREADY_LOGGED_IN');
     const password = normalisedPassword(request.password);

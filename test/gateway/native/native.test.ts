@@ -78,6 +78,26 @@ t.test(
   },
 );
 
+t.test(
+  'native: a repeated login is no conflict when its account was created or deleted meanwhile',
+  async (t) => {
+    const login = { op: 'login', user: 'flo', password: 'pw', n: 1, low: 1 };
+    const attempt = async (session: ReturnType<typeof newSession>) => {
+      const client = await NativeClient.greet(one.httpPort, session);
+      t.teardown(() => client.close());
+      client.send(login);
+      return client.next((frame) => frame.n === 1);
+    };
+    const [early, late] = [newSession(), newSession()];
+    t.match(await attempt(early), { code: 'BAD_CREDENTIALS' });
+    const flo = await NativeClient.join(one.httpPort, 'flo');
+    t.match(await attempt(early), { code: 'BAD_CREDENTIALS' });
+    t.match(await attempt(late), { ok: true });
+    t.match(await flo.change({ op: 'delete', user: 'flo' }), { ok: true });
+    t.match(await attempt(late), { code: 'BAD_CREDENTIALS' });
+  },
+);
+
 t.test('native: a session remains usable when its first request has a wrong password', async (t) => {
   const dora = await NativeClient.greet(one.httpPort, newSession());
   t.match(await dora.change({ op: 'login', user: 'nobody', password: 'x' }), {
