@@ -262,6 +262,7 @@ export class Connector {
     if (link !== this.#active) return;
     this.#pool.setLeader(leader);
     if (leader !== null) this.#rotation.leaderElected();
+    else this.#host.wake(this.#clock.monotonicMs() + timings.leaderlessMs);
     this.#host.status(leader === null ? { kind: 'electing' } : { kind: 'leader', leader });
     this.#planLeaderMove(this.#clock.monotonicMs());
   }
@@ -363,7 +364,7 @@ export class Connector {
   }
 
   #leaderlessDueMs(active: Link): number | null {
-    return this.#host.hasRequests() ? this.#rotation.dueMs(active) : null;
+    return this.#rotation.dueMs(active, this.#host.hasRequests());
   }
 
   #rotate(active: Link, now: number): void {

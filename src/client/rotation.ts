@@ -7,6 +7,8 @@ export class Rotation {
   readonly #random: Random;
   #notBeforeMs = 0;
   #inRow = 0;
+  /** This client's place in a crowd, from 1 to 2. */
+  #spread: number | null = null;
 
   constructor(random: Random) {
     this.#random = random;
@@ -17,13 +19,18 @@ export class Rotation {
     return this.#notBeforeMs;
   }
 
-  /** When to leave a node that knows no leader; null if it knows one. */
-  dueMs({ leaderlessSinceMs, slackMs }: Link): number | null {
+  /** When to leave a node that knows no leader; null if it knows one. An idle client leaves too: the other nodes may have new messages. */
+  dueMs({ leaderlessSinceMs, slackMs }: Link, hasRequests: boolean): number | null {
     if (leaderlessSinceMs === null) return null;
-    return Math.max(
-      leaderlessSinceMs + timings.leaderlessMs + slackMs * timings.busySlackShare,
-      this.#notBeforeMs,
-    );
+    if (hasRequests) {
+      const waitMs = timings.leaderlessMs + slackMs * timings.busySlackShare;
+      return Math.max(leaderlessSinceMs + waitMs, this.#notBeforeMs);
+    }
+    this.#spread ??= slackMs > 0 ? 1 + this.#random.fraction() : null;
+    const spreadMs = slackMs * (this.#spread ?? 0);
+    // The first attempt has the standby connection. Later ones cost a handshake, also when no node has a leader.
+    if (this.#notBeforeMs > leaderlessSinceMs) return this.#notBeforeMs + spreadMs * timings.queueSlackFactor;
+    return leaderlessSinceMs + timings.idleLeaderlessMs + spreadMs / 2;
   }
 
   /** False: too soon after the last one. */

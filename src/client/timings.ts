@@ -28,8 +28,9 @@ export const timings = {
   busyCheckMs: 50,
   /** A check that runs later than this was held up in this process, so silence proves nothing. */
   lateMs: 50,
-  /** How long a node may know no leader before the client tries another one. */
+  /** How long a node may know no leader before the client tries another one, with and without an unanswered request. */
   leaderlessMs: 500,
+  idleLeaderlessMs: 1_000,
   /** Between two switches to another node for want of a leader: doubles, minus up to half at random. */
   rotateMs: { first: 500, max: 4_000 },
   /** Spreads the clients that move to a new leader, after it has answered what waited for the election. */

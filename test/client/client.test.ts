@@ -705,6 +705,37 @@ t.test('client: contacts other nodes while its own knows no leader', async (t) =
   t.equal((await within(clock, 200, send)).kind, 'receipt');
 });
 
+t.test('client: an idle reader leaves a node that is cut off from the others', async (t) => {
+  for (const [connections, stayMs, leaveMs] of [
+    [0, 900, 200],
+    [8_000, 4_900, 4_200],
+  ] as const) {
+    const { clock, cluster, client } = await loggedIn();
+    cluster.setLeader(2);
+    cluster.tellUser('ann', { ev: 'load', connections });
+    cluster.tellUser('ann', { ev: 'leader', leader: null });
+    await clock.advance(stayMs);
+    t.equal(client.node, 1, 'it waits for an election');
+    await clock.advance(leaveMs);
+    t.not(client.node, 1);
+  }
+});
+
+t.test('client: without any leader, an idle client keeps its node and seldom asks the others', async (t) => {
+  for (const [connections, most] of [
+    [0, 30],
+    [8_000, 2],
+  ] as const) {
+    const { clock, cluster, client } = await loggedIn();
+    cluster.tellUser('ann', { ev: 'load', connections });
+    cluster.setLeader(null);
+    const before = cluster.dialled.length;
+    await clock.advance(60_000);
+    t.equal(client.node, 1);
+    t.ok(cluster.dialled.length - before <= most, `${cluster.dialled.length - before} connections`);
+  }
+});
+
 t.test('client: delivers messages once and in order while the connection breaks repeatedly', async (t) => {
   const { clock, cluster, got } = await loggedIn();
   const expected: string[] = [];
