@@ -8,38 +8,14 @@ import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { TokenId } from '../chat/vocabulary/token-types.ts';
-import type {
-  AccountId,
-  ChatEvent,
-  CursorAdvance,
-  DeliveryReceipt,
-  SessionId,
-} from '../chat/vocabulary/types.ts';
+import type { AccountId, ChatEvent, CursorAdvance, SessionId } from '../chat/vocabulary/types.ts';
 import { Audience } from './audience.ts';
 import { DeferredEvents, handedPerTurn } from './deferred-events.ts';
 import { addTo, type Lists, register, removeFrom } from './listener-lists.ts';
 import { MemberSelection } from './member-selection.ts';
-import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
+import type { DeliveryView, Push } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
-
-/** Receives the events of one account. Methods must not throw; each may end the subscription. */
-export interface Subscriber {
-  readonly account: AccountId;
-  message(push: Push): void;
-  amended(push: AmendmentPush): void;
-  /**
-   * Notifications from here on are sent once, and not again after a reconnection. Another member of a direct conversation has received or
-   * read messages.
-   */
-  advanced(advance: CursorAdvance): void;
-  /** A message of this account was delivered. The view keeps the receipt until it is confirmed. */
-  receipt(receipt: DeliveryReceipt): void;
-  group(event: GroupEvent): void;
-  changed(change: StateChange): void;
-  accountDeleted(): void;
-  /** Events up to the hub's index were skipped: read them from the store. */
-  reset(): void;
-}
+import type { Subscriber } from './subscriber.ts';
 
 /** Subscribers served in one slice, which takes a few milliseconds. */
 export const sliceReaders = 256;
@@ -139,6 +115,10 @@ export class Hub {
       else if (this.#isLarge(event)) this.#queue(event);
       else this.#deliver(event);
     }
+  }
+
+  stalled(): void {
+    for (const subscriber of this.#subscribers) subscriber.stalled?.();
   }
 
   stop(): void {

@@ -12,11 +12,12 @@ import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, CursorAdvance, DeliveryReceipt } from '../chat/vocabulary/types.ts';
 import type { StateStore } from '../store/state-store.ts';
 import { readMissed, type Start } from './catch-up.ts';
-import type { Hub, Subscriber } from './hub.ts';
+import type { Hub } from './hub.ts';
 import type { AmendmentPush, DeliveryView, Push, Sink } from './ports.ts';
 import { withoutDeleted } from './present-form.ts';
 import type { RecentMessages } from './recent-messages.ts';
 import type { SharedReads } from './shared-reads.ts';
+import type { Subscriber } from './subscriber.ts';
 
 /** Live events that may wait behind a full window. Beyond it they are read from the store. */
 export const backlogMessages = 4_096;
@@ -154,6 +155,10 @@ export class Outbox implements Subscriber {
     this.#dropBacklog();
     this.#hints?.missed?.();
     this.#pump();
+  }
+
+  stalled(): void {
+    this.#cut('UNAVAILABLE');
   }
 
   /** The sink's transport has sent this many of the bytes that `push` returned. */

@@ -162,6 +162,7 @@ export class Edge {
       }),
       engine.onReset((index) => hub.reset(index)),
       engine.onReset(() => options.search?.reset()),
+      engine.onStall(() => hub.stalled()),
       engine.onLeader((leader) => this.#announce(leader)),
       engine.onMembers(() => this.#announceNodes()),
       presence.onLeave((account) => this.#seen.left(account)),

@@ -258,12 +258,13 @@ function addOperators(app: FastifyInstance, operators: OperatorServices, logger:
   });
 }
 
-/** Null when ready: this node knows a leader and has applied everything that was committed when it started. */
+/** Null when ready: this node knows a leader, has applied everything that was committed when it started, and is not stalled. */
 export function reasonNotReady(status: EngineStatus): string | null {
   if (status.leader === null) return 'no leader is known';
   if (status.startCommitIndex === null) return 'the commit index is not known yet';
-  if (status.appliedIndex >= status.startCommitIndex) return null;
-  return `applied ${status.appliedIndex} of ${status.startCommitIndex} entries`;
+  if (status.appliedIndex < status.startCommitIndex)
+    return `applied ${status.appliedIndex} of ${status.startCommitIndex} entries`;
+  return status.isStalled === true ? 'committed entries are not being applied' : null;
 }
 
 function clusterOf({ id, role, term, leader, commitIndex, appliedIndex, members, alarms }: EngineStatus) {

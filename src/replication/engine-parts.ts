@@ -1,6 +1,7 @@
 /** Creates the parts of an engine that exist as long as the node runs, and connects them. The replica comes and goes. */
 import { defaultSettings } from '../base/config.ts';
 import { Activity } from './activity.ts';
+import { DiskSpeedMonitor } from './disk-speed.ts';
 import type { EngineOptions } from './engine-options.ts';
 import type { Member } from './formats/members.ts';
 import { encodeFrame } from './formats/peer-frames.ts';
@@ -18,6 +19,7 @@ import type { Replica } from './replica/replica.ts';
 import { Proposals } from './requests/proposals.ts';
 import { Reads } from './requests/reads.ts';
 import { Scheduler } from './scheduler.ts';
+import { StallWatch } from './stall-watch.ts';
 import { DiskSpaceMonitor } from './storage/disk-space.ts';
 
 /** What the parts need from the engine. */
@@ -29,6 +31,7 @@ export interface PartsHost<Result, Event> {
   readonly join: (how: 'found' | 'adopt', members: readonly Member[]) => void;
   readonly observe: (leader: number) => void;
   readonly leaderChanged: (leader: number | null) => void;
+  readonly stalled: () => void;
 }
 
 export class EngineParts<Result, Event> {
@@ -43,6 +46,8 @@ export class EngineParts<Result, Event> {
   readonly proposals: Proposals<Result>;
   readonly reads: Reads;
   readonly diskSpace: DiskSpaceMonitor;
+  readonly diskSpeed: DiskSpeedMonitor;
+  readonly stall: StallWatch;
   readonly rebuilder: StateRebuilder;
   readonly verifier: StateVerifier;
   readonly membership: Membership;
@@ -82,6 +87,8 @@ export class EngineParts<Result, Event> {
     this.storageReporter = new StorageReporter(transport, links, countDropped);
     this.streams = new PeerStreamRouter(transport, replica);
     this.leadership = new Leadership({ node, self, clock, links, replica, onChange: host.leaderChanged });
+    this.diskSpeed = new DiskSpeedMonitor({ ...options, timings, replica });
+    this.stall = new StallWatch({ ...options, self, replica, onStall: host.stalled });
     this.proposals = new Proposals<Result>({
       member: self,
       bootId,
@@ -138,6 +145,7 @@ export class EngineParts<Result, Event> {
       proposals: this.proposals,
       membership: this.membership,
       activity: this.activity,
+      stall: this.stall,
       bus: this.bus,
       diskSpace: this.diskSpace,
       verifier: this.verifier,

@@ -1,4 +1,5 @@
 import type { MemberId } from '../raft/index.ts';
+import type { DiskSpeedMonitor } from './disk-speed.ts';
 import {
   addressesOf,
   type Directory,
@@ -15,6 +16,7 @@ import type { PeerTransport } from './ports/peer-transport.ts';
 import type { StateRebuilder } from './repair/state-rebuilder.ts';
 import type { StateVerifier } from './repair/state-verifier.ts';
 import type { Replica } from './replica/replica.ts';
+import type { StallWatch } from './stall-watch.ts';
 import type { DiskSpaceMonitor } from './storage/disk-space.ts';
 
 /** The parts of an engine that its status describes. */
@@ -35,6 +37,8 @@ export interface StatusSources {
   readonly rebuilder: StateRebuilder;
   readonly verifier: StateVerifier;
   readonly diskSpace: DiskSpaceMonitor;
+  readonly diskSpeed: DiskSpeedMonitor;
+  readonly stall: StallWatch;
 }
 
 export function engineStatus(sources: StatusSources): EngineStatus {
@@ -49,6 +53,7 @@ export function engineStatus(sources: StatusSources): EngineStatus {
     commitIndex: status?.commit ?? 0,
     appliedIndex: replica?.appliedIndex ?? 0,
     startCommitIndex,
+    isStalled: sources.stall.isStalled,
     members: nodesOf(sources).map((address) => memberStatus(address, sources)),
     alarms: alarmsOf(sources),
     storage: {
@@ -61,12 +66,14 @@ export function engineStatus(sources: StatusSources): EngineStatus {
 }
 
 function alarmsOf(sources: StatusSources): readonly string[] {
-  const { admission, transport, rebuilder, verifier, diskSpace } = sources;
+  const { admission, transport, rebuilder, verifier, diskSpace, diskSpeed, stall } = sources;
   return [
     ...membershipAlarms(sources),
     ...rebuilder.alarms(),
     ...verifier.alarms(),
     ...diskSpace.alarms(),
+    ...diskSpeed.alarms(),
+    ...stall.alarms(),
     ...admission.alarms(),
     ...(transport.alarms?.() ?? []),
   ];

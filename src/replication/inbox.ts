@@ -10,6 +10,7 @@ import type { StateVerifier } from './repair/state-verifier.ts';
 import type { Replica } from './replica/replica.ts';
 import { ForwardedProposals } from './requests/forwarded.ts';
 import type { Proposals } from './requests/proposals.ts';
+import type { StallWatch } from './stall-watch.ts';
 import type { DiskSpaceMonitor } from './storage/disk-space.ts';
 
 export interface InboxOptions {
@@ -26,6 +27,7 @@ export interface InboxOptions {
   readonly membership: Membership;
   readonly bus: GossipBus;
   readonly activity: Activity;
+  readonly stall: StallWatch;
   readonly diskSpace: DiskSpaceMonitor;
   readonly verifier: StateVerifier;
   readonly rebuilder: Pick<StateRebuilder, 'fetchNow'>;
@@ -79,13 +81,14 @@ export class Inbox {
 
   #dispatch(from: PeerIdentity, frame: PeerFrame): void {
     const { bootId, replica, proposals, membership, bus, diskSpace, verifier, countDropped } = this.#options;
-    const { activity } = this.#options;
+    const { activity, stall } = this.#options;
     const { admission } = membership;
     switch (frame.kind) {
       case 'raft':
         for (const message of frame.messages) {
           activity.received(message);
-          if (replica()?.receive(message, from) !== true) countDropped('message');
+          if (replica()?.receive(message, from) === true) stall.received(message);
+          else countDropped('message');
         }
         return;
       case 'propose':

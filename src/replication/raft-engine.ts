@@ -50,10 +50,12 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   readonly #self: MemberId;
   readonly #onApplied = new Listeners<[applied: AppliedEvents<Event>]>();
   readonly #onReset = new Listeners<[index: number]>();
+  readonly #onStall = new Listeners<[]>();
   readonly #onMembers = new Listeners<[]>();
   readonly #onLeader = new Listeners<[leader: number | null]>();
   readonly onApplied: Engine<Result, Event>['onApplied'] = (listener) => this.#onApplied.add(listener);
   readonly onReset: Engine<Result, Event>['onReset'] = (listener) => this.#onReset.add(listener);
+  readonly onStall: Engine<Result, Event>['onStall'] = (listener) => this.#onStall.add(listener);
   readonly onMembers: Engine<Result, Event>['onMembers'] = (listener) => this.#onMembers.add(listener);
   readonly onLeader: Engine<Result, Event>['onLeader'] = (listener) => this.#onLeader.add(listener);
   /** Null while this node takes no part. */
@@ -75,6 +77,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       join: (how, members) => this.#join(how, members),
       observe: (leader) => this.#observe(leader),
       leaderChanged: (leader) => this.#onLeader.notify(leader),
+      stalled: () => this.#onStall.notify(),
     });
   }
 
@@ -106,7 +109,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
 
   propose(command: Uint8Array, format = 1): Promise<Outcome<Result>> {
     // The format never decreases: the leader that appends the command has reached it, too.
-    if (format > (this.#replica?.directory.format ?? 1)) {
+    if (format > (this.#replica?.directory.format ?? 1) || this.parts.stall.isStalled) {
       return Promise.resolve({ kind: 'refused', code: 'UNAVAILABLE' });
     }
     // While a proposal waits, the node is active, and the messages about it keep it so.
@@ -134,6 +137,8 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       rebuilder: this.parts.rebuilder,
       verifier: this.parts.verifier,
       diskSpace: this.parts.diskSpace,
+      diskSpeed: this.parts.diskSpeed,
+      stall: this.parts.stall,
     });
   }
 
@@ -215,7 +220,9 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   #tick(): void {
     const nowMs = this.#options.clock.monotonicMs();
     this.#replica?.tick(nowMs);
-    this.parts.reads.tick(nowMs);
+    this.parts.diskSpeed.tick(nowMs);
+    this.parts.stall.tick(nowMs);
+    this.parts.reads.tick(nowMs, this.parts.stall.isStalled);
     this.parts.proposals.expire(nowMs);
     this.parts.membership.tick(nowMs);
     this.parts.leadership.tick();

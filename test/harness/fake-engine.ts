@@ -191,6 +191,10 @@ export class FakeEngine implements Engine<Result, ChatEvent> {
     return () => this.#applied.delete(listener);
   }
 
+  onStall(): () => void {
+    return () => undefined;
+  }
+
   onReset(listener: (index: number) => void): () => void {
     this.#reset.add(listener);
     return () => this.#reset.delete(listener);

@@ -92,3 +92,22 @@ t.test(
     }
   },
 );
+
+t.test('failover: a leader that a higher term deposes is elected again within 30 ms', async (t) => {
+  for (let seed = 1; seed <= 4; seed++) {
+    const cluster = await TestCluster.led(5, {}, seed);
+    await cluster.clock.advance(300);
+    const { led, network } = cluster;
+    const [absent = led] = cluster.followers;
+    const { term } = led.engine.status();
+    // It enters the next term, but nobody hears its vote requests.
+    network.filter = (from) => from !== absent.id || absent.engine.status().term === term;
+    await cluster.finish(led.engine.transferLeader(absent.id));
+    await cluster.propose(led.id, 'missed');
+    network.filter = () => true;
+    await cluster.until('the leader is deposed', () => cluster.leader === null);
+    await cluster.clock.advance(30);
+    t.equal(cluster.leader?.id, led.id, `seed ${seed}`);
+    await cluster.stopAll();
+  }
+});

@@ -108,7 +108,7 @@ export class EventStream implements Sink, EventWriter {
   cut(code: ErrorCode, cause?: unknown): void {
     const { counters, logger } = this.#ports;
     if (code === 'SLOW_READER') counters.slowReaders += 1;
-    else logger.error({ code, cause: causeOf(cause) }, 'a stream of events broke');
+    if (code === 'INTERNAL') logger.error({ code, cause: causeOf(cause) }, 'a stream of events broke');
     this.close(code);
   }
 

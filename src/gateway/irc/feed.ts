@@ -147,11 +147,11 @@ export class Feed implements Sink {
   }
 
   cut(code: ErrorCode, cause?: unknown): void {
-    if (code !== 'SLOW_READER') {
+    if (code === 'INTERNAL') {
       this.#client.abort(cause);
       return;
     }
-    this.#client.network.counters.slowReaders += 1;
+    if (code === 'SLOW_READER') this.#client.network.counters.slowReaders += 1;
     this.#client.disconnect(errorTable[code].text);
   }
 

@@ -97,7 +97,7 @@ export class NativeOutput implements Sink {
   cut(code: ErrorCode, cause?: unknown): void {
     const { counters, logger } = this.#dependencies;
     if (code === 'SLOW_READER') counters.slowReaders += 1;
-    else logger.error({ code, cause: causeOf(cause) }, 'delivery stopped');
+    if (code === 'INTERNAL') logger.error({ code, cause: causeOf(cause) }, 'delivery stopped');
     this.#connection.close(code);
   }
 

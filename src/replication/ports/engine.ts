@@ -76,6 +76,8 @@ export interface EngineStatus {
   readonly appliedIndex: number;
   /** The first commit index that was learnt after the start, or null. The node is ready once it is applied. */
   readonly startCommitIndex: number | null;
+  /** See `Engine.onStall`. */
+  readonly isStalled?: boolean;
   readonly members: readonly MemberStatus[];
   readonly alarms: readonly string[];
   readonly storage?: StorageStatus;
@@ -111,6 +113,8 @@ export interface Engine<Result, Event> {
   onApplied(listener: (applied: AppliedEvents<Event>) => void): () => void;
   /** A snapshot replaced the state: there are no events for entries up to `index`. */
   onReset(listener: (index: number) => void): () => void;
+  /** This follower has applied nothing for seconds, while the cluster went on. Proposals and barriers fail until it applies again. */
+  onStall(listener: () => void): () => void;
   /** The leader changed; null: unknown. */
   onLeader(listener: (leader: number | null) => void): () => void;
   /** Changes members, one change at a time in the cluster. Never rejects. Repeated with the same `tag` on any node, it takes effect once. */

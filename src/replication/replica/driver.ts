@@ -23,6 +23,7 @@ import type { LogStore } from '../../wal/log-store.ts';
 import { ApplyGate } from './apply-gate.ts';
 import { LogView } from './log-view.ts';
 import { PackedLog } from './packed-log.ts';
+import { PendingWrites } from './pending-writes.ts';
 import { WrittenState } from './written-state.ts';
 
 /** Heartbeat interval and election timeout are in ticks. */
@@ -36,6 +37,8 @@ const MAX_MESSAGE_BYTES = 1 * MIB;
 const MAX_INFLIGHT_BYTES = 32 * MIB;
 /** Below the limit of the log's write queue. */
 const MAX_UNCOMMITTED_BYTES = 64 * MIB;
+/** Beyond it, answers without anything to write are dropped: each heartbeat would add one while a disk hangs. */
+const MAX_PENDING_WRITES = 4_096;
 
 /** The state in which a core starts. */
 export interface CoreStart {
@@ -90,7 +93,7 @@ export class Driver {
   readonly #memory: PackedLog;
   readonly #node: RawNode;
   readonly #written: WrittenState;
-  #appendsInFlight = 0;
+  readonly writes = new PendingWrites();
   #lastAppend: Promise<void> = Promise.resolve();
   #lastCompaction: Promise<void> = Promise.resolve();
   /** The snapshot that is being installed. Later appends wait in `#held`. */
@@ -330,14 +333,17 @@ export class Driver {
   }
 
   #write(message: Message): void {
+    const { term, vote } = this.#written.last;
     const hardState = this.#written.next(message);
     const { entries, responses } = message;
-    if (hardState === null && entries.length === 0 && this.#appendsInFlight === 0) {
+    const isEmpty = hardState === null && entries.length === 0;
+    if (isEmpty && this.writes.count === 0) {
       if (responses.length > 0) this.release(responses);
       return;
     }
+    if (isEmpty && this.writes.count >= MAX_PENDING_WRITES) return;
     if (entries.length > 0) this.#ports.appended(entries.reduce((sum, entry) => sum + entry.data.length, 0));
-    this.#appendsInFlight++;
+    this.writes.begin(hardState !== null && (hardState.term !== term || hardState.vote !== vote));
     const mayBlock = this.#ports.mayBlock(entries);
     this.#lastAppend = this.#options.log.append({ hardState, entries, mayBlock });
     this.#lastAppend.then(
@@ -347,7 +353,7 @@ export class Driver {
   }
 
   #durable(message: Message): void {
-    this.#appendsInFlight--;
+    this.writes.end();
     try {
       this.#memory.append(message.entries);
       if (!this.#stopped) this.release(message.responses);

@@ -24,6 +24,7 @@ export interface ElectionHintsOptions {
   readonly random: Random;
   readonly timings: EngineTimings;
   readonly driver: Pick<Driver, 'status' | 'forgetLeader'>;
+  readonly pace: { readonly waitsForDisk: boolean };
   readonly voters: () => readonly MemberId[];
   /** Starts a pre-vote: voters that still hear a leader refuse. */
   readonly campaign: () => void;
@@ -85,6 +86,20 @@ export class ElectionHints {
   /** Whether the message is to be treated as lost. */
   withholds({ type, reject }: Message): boolean {
     return this.#isGivingWay && type === 'MsgPreVoteResp' && !reject;
+  }
+
+  /**
+   * To be called before the core gets a message. A member that returns with the term of a failed candidacy deposes the leader, and nobody
+   * has won that term. So the leader campaigns again at once, and its followers do not wait for their timeouts.
+   */
+  checkDeposed({ type, from, term }: Message): void {
+    if (type !== 'MsgAppResp' && type !== 'MsgPreVote') return;
+    const { self, driver } = this.#options;
+    if (this.#leader !== (type === 'MsgPreVote' ? from : self)) return;
+    const status = driver.status();
+    if (term <= status.term || status.leader !== this.#leader) return;
+    if (type === 'MsgPreVote') driver.forgetLeader();
+    else this.#begin(FIRST_DELAY_MS);
   }
 
   /** To be called for each message that the core has taken. */
@@ -171,14 +186,17 @@ export class ElectionHints {
   }
 
   #campaign(): void {
-    const { clock, random, driver, campaign } = this.#options;
+    const { clock, random, driver, pace, campaign } = this.#options;
     this.#timer = null;
-    this.#isGivingWay = false;
+    this.#isGivingWay &&= pace.waitsForDisk;
     const { role, leader } = driver.status();
+    if (pace.waitsForDisk) this.#prolong();
     if (clock.monotonicMs() >= this.#endMs || leader !== NONE) return;
-    // Campaigning again would discard the votes of a candidate.
-    if (this.#isVoteSplit || role !== 'candidate') campaign();
-    this.#isVoteSplit = false;
+    if (!pace.waitsForDisk) {
+      // Campaigning again would discard the votes of a candidate.
+      if (this.#isVoteSplit || role !== 'candidate') campaign();
+      this.#isVoteSplit = false;
+    }
     this.#after(STEP_MIN_MS + random.below(STEP_SPREAD_MS + 1));
   }
 }

@@ -1,6 +1,3 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { Random } from '../../base/prng.ts';
 import {
   type BasicStatus,
   type ConfChange,
@@ -8,68 +5,29 @@ import {
   type Message,
   NONE,
   type RaftStatus,
-  type ReadState,
   type Snapshot,
   type SoftState,
 } from '../../raft/index.ts';
-import type { AppliedMark, StateStore } from '../../store/state-store.ts';
-import type { LogStore } from '../../wal/log-store.ts';
+import type { AppliedMark } from '../../store/state-store.ts';
 import { encodeEnvelope, type ProposalTag } from '../formats/envelope.ts';
 import { type Directory, votersOf } from '../formats/members.ts';
-import { defaultFormats, type EngineFormats } from '../formats/versions.ts';
+import { defaultFormats } from '../formats/versions.ts';
 import { FastestQuorum } from '../peers/fastest-quorum.ts';
-import type { Links } from '../peers/links.ts';
 import { PeerOutbox } from '../peers/peer-outbox.ts';
-import type { PeerIdentity, PeerTransport } from '../ports/peer-transport.ts';
-import type { StateMachine } from '../ports/state-machine.ts';
-import type { DiskSpaceMonitor } from '../storage/disk-space.ts';
-import type { Identity } from '../storage/identity.ts';
-import { type AppliedSlice, Applier, type ApplierPorts } from './applier.ts';
+import type { PeerIdentity } from '../ports/peer-transport.ts';
+import { Applier, type ApplierPorts } from './applier.ts';
 import { BlockingWrites } from './blocking-writes.ts';
 import { ClockStamps } from './clock-stamps.ts';
-import { Compaction, type CompactionSettings } from './compaction.ts';
-import { type CoreStart, Driver, type EngineTimings } from './driver.ts';
+import { Compaction } from './compaction.ts';
+import { type CoreStart, Driver } from './driver.ts';
 import { ElectionHints } from './election-hints.ts';
+import { ElectionPace } from './election-pace.ts';
+import type { PendingWrites } from './pending-writes.ts';
 import type { KeptLog } from './recovery.ts';
+import type { ReplicaOptions, ReplicaPorts } from './replica-options.ts';
 import { loadCopy, storeCopy } from './snapshot-install.ts';
 import { SnapshotReceiver, SnapshotSender } from './snapshot-transfer.ts';
 import { Successors } from './successors.ts';
-
-export interface ReplicaPorts<Result, Event> {
-  applied(slice: AppliedSlice<Result, Event>): void;
-  reads(states: readonly ReadState[]): void;
-  /** Role, leader or term changed. */
-  leadershipChanged(): void;
-  membersChanged(directory: Directory): void;
-  /** A snapshot replaced the state. */
-  replaced(mark: AppliedMark): void;
-  wake(): void;
-  fatal(error: unknown): void;
-}
-
-export interface ReplicaOptions<Result, Event> {
-  readonly identity: Identity;
-  readonly log: LogStore;
-  readonly store: StateStore;
-  readonly machine: StateMachine<Result, Event>;
-  readonly transport: PeerTransport;
-  readonly links: Links;
-  readonly clock: Clock;
-  readonly defer: (action: () => void) => void;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly timings: EngineTimings;
-  /** For how long a healthy member may have been silent. */
-  readonly activity: { readonly silenceMs: number };
-  readonly formats?: EngineFormats;
-  readonly compaction: CompactionSettings;
-  readonly diskSpace: Pick<DiskSpaceMonitor, 'acceptsProposals' | 'acceptsEntries'>;
-  readonly isOwn: (tag: ProposalTag) => boolean;
-  readonly hasReaders?: (node: number) => boolean;
-  /** Whether a request or a reader on this node may wait for committed entries. */
-  readonly isAwaited: () => boolean;
-  readonly ports: ReplicaPorts<Result, Event>;
-}
 
 /** One running member of a cluster: the Raft core with its log, state machine, outgoing messages and snapshots. */
 export class Replica<Result, Event> {
@@ -80,6 +38,7 @@ export class Replica<Result, Event> {
   readonly #outbox: PeerOutbox;
   readonly #quorum: FastestQuorum;
   readonly #blocking: BlockingWrites;
+  readonly #pace: ElectionPace;
   readonly #hints: ElectionHints;
   readonly #stamps: ClockStamps;
   readonly #compaction: Compaction;
@@ -117,12 +76,14 @@ export class Replica<Result, Event> {
       conf: () => this.directory.conf,
       isUnusedFollower: () => this.#isUnusedFollower(),
     });
+    this.#pace = new ElectionPace(this.#driver, timings);
     this.#hints = new ElectionHints({
       clock,
       random,
       timings,
       self: identity.incarnation,
       driver: this.#driver,
+      pace: this.#pace,
       voters: () => votersOf(this.directory),
       campaign: () => this.#guard(() => this.#driver.campaign()),
     });
@@ -220,6 +181,10 @@ export class Replica<Result, Event> {
     return this.#applier.mark.index;
   }
 
+  get writes(): PendingWrites {
+    return this.#driver.writes;
+  }
+
   status(): BasicStatus {
     return this.#driver.status();
   }
@@ -233,7 +198,8 @@ export class Replica<Result, Event> {
     if (message.from !== from.incarnation || message.to !== this.#options.identity.incarnation) return false;
     this.#successors.heard(from.incarnation);
     this.#hints.heard(from.incarnation);
-    if (this.#hints.withholds(message)) return true;
+    if (this.#hints.withholds(message) || this.#pace.withholds(message)) return true;
+    this.#hints.checkDeposed(message);
     // Without disk space, treat the message as lost: the leader repeats it.
     const needsSpace = message.entries.length > 0 || message.snapshot !== null;
     if (needsSpace && !this.#options.diskSpace.acceptsEntries) return true;
@@ -244,7 +210,10 @@ export class Replica<Result, Event> {
     }
     const taken = this.#driver.step(message);
     if (message.entries.length > 0) this.#stamps.observeEntries(message.entries, this.#driver.status());
-    if (taken) this.#hints.observe(message);
+    if (taken) {
+      this.#pace.observe(message);
+      this.#hints.observe(message);
+    }
     if (message.type === 'MsgAppResp' && !message.reject)
       this.#quorum.acknowledged(message.from, message.index);
     return taken;
@@ -296,8 +265,11 @@ export class Replica<Result, Event> {
 
   tick(nowMs: number): void {
     this.#applier.run();
-    this.#driver.tick();
-    this.#hints.tick();
+    this.writes.tick();
+    if (this.#pace.tick()) {
+      this.#driver.tick();
+      this.#hints.tick();
+    }
     this.#outbox.flushAll();
     this.sender.tick(nowMs);
   }

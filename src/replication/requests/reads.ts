@@ -140,17 +140,19 @@ export class Reads {
     return index <= (this.#options.replica()?.appliedIndex ?? 0);
   }
 
-  tick(nowMs: number): void {
+  /** `isStalled`: every barrier with a deadline fails now. */
+  tick(nowMs: number, isStalled = false): void {
+    const dueMs = isStalled ? Number.MAX_VALUE : nowMs;
     if (this.#hasLeader) this.#leaderSeenMs = nowMs;
     const request = this.#request;
     if (request !== null && nowMs - request.sentMs >= RETRY_MS) this.#send();
-    this.#waiting = this.#expire(this.#waiting, nowMs);
-    if (request !== null) this.#request = { ...request, waiters: this.#expire(request.waiters, nowMs) };
+    this.#waiting = this.#expire(this.#waiting, dueMs);
+    if (request !== null) this.#request = { ...request, waiters: this.#expire(request.waiters, dueMs) };
     if (this.#request?.waiters.length === 0) this.#request = null;
     this.#confirmed = this.#confirmed
       .map(({ index, waiters }) => ({
         index,
-        waiters: this.#isApplied(index) ? waiters : this.#expire(waiters, nowMs),
+        waiters: this.#isApplied(index) ? waiters : this.#expire(waiters, dueMs),
       }))
       .filter(({ waiters }) => waiters.length > 0);
   }

@@ -20,6 +20,7 @@ function voter(role: Role = 'follower') {
     random: seededRandom(1),
     timings: defaultSettings.timings,
     driver,
+    pace: { waitsForDisk: false },
     voters: () => [1, 2, 3, 4],
     campaign: () => campaigns++,
   });

@@ -219,7 +219,8 @@ export class DialectSession implements LineSession, Sink, DialectPort {
   cut(code: ErrorCode, cause?: unknown): void {
     const { logger, counters } = this.dependencies;
     if (code === 'SLOW_READER') counters.slowReaders += 1;
-    else logger.error({ code, cause: cause instanceof Error ? cause.message : null }, 'delivery stopped');
+    if (code === 'INTERNAL')
+      logger.error({ code, cause: cause instanceof Error ? cause.message : null }, 'delivery stopped');
     this.#write([errorText(this.#name, code)]);
     this.connection.end();
   }

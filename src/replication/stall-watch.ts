@@ -1,0 +1,63 @@
+import type { Logger } from '../base/logger.ts';
+import { type MemberId, type Message, NONE } from '../raft/index.ts';
+
+/** Long enough that a short delay does not move thousands of clients. */
+const STALL_MS = 3_000;
+/** A pause of the process counts for no more than this. */
+const MAX_STEP_MS = 500;
+
+export interface StallWatchOptions {
+  readonly self: MemberId;
+  readonly logger: Logger;
+  /** Null while this node takes no part. */
+  readonly replica: () => { readonly leader: MemberId; readonly appliedIndex: number } | null;
+  readonly onStall: () => void;
+}
+
+/**
+ * Notices a follower that applies nothing although its leader has committed more: its disk hangs or is full, or it waits for a snapshot.
+ * It still answers pings, so its readers would not notice that they miss messages.
+ */
+export class StallWatch {
+  readonly #options: StallWatchOptions;
+  #committedIndex = 0;
+  #appliedIndex = 0;
+  #waitedMs = 0;
+  #lastTickMs = 0;
+
+  constructor(options: StallWatchOptions) {
+    this.#options = options;
+  }
+
+  /** Ends with the next applied entry. */
+  get isStalled(): boolean {
+    return this.#waitedMs >= STALL_MS && this.#options.replica()?.appliedIndex === this.#appliedIndex;
+  }
+
+  alarms(): readonly string[] {
+    return this.isStalled ? ['stalled: this node cannot apply committed entries, and serves no clients'] : [];
+  }
+
+  /** The core's own commit index does not pass the end of its log. */
+  received({ commit, snapshot }: Message): void {
+    this.#committedIndex = Math.max(this.#committedIndex, commit, snapshot?.meta.index ?? 0);
+  }
+
+  tick(nowMs: number): void {
+    const { self, logger, replica, onStall } = this.#options;
+    const { leader = NONE, appliedIndex = 0 } = replica() ?? {};
+    const stepMs = Math.min(MAX_STEP_MS, nowMs - this.#lastTickMs);
+    this.#lastTickMs = nowMs;
+    if (appliedIndex !== this.#appliedIndex || appliedIndex >= this.#committedIndex) {
+      if (this.#waitedMs >= STALL_MS) logger.info({}, 'no longer stalled');
+      this.#appliedIndex = appliedIndex;
+      this.#waitedMs = 0;
+      return;
+    }
+    if (leader === NONE || leader === self || this.isStalled) return;
+    this.#waitedMs += stepMs;
+    if (!this.isStalled) return;
+    logger.warn({ appliedIndex, committedIndex: this.#committedIndex }, 'stalled: disconnecting readers');
+    onStall();
+  }
+}
