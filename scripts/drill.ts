@@ -8,7 +8,7 @@ import { CodedError } from '../src/base/errors.ts';
 import { programCommand } from '../src/base/package-files.ts';
 import type { Arguments, Program } from '../src/cli/program/arguments.ts';
 import { runDamage } from '../test/harness/drill/damage/damage-drill.ts';
-import { runDrill } from '../test/harness/drill/drill.ts';
+import { type Hanging, runDrill } from '../test/harness/drill/drill.ts';
 import { runFile } from '../test/harness/drill/file.ts';
 import { membersDrillSize, runMembers } from '../test/harness/drill/members.ts';
 import { runMix } from '../test/harness/drill/mix/mix-drill.ts';
@@ -24,6 +24,7 @@ const program: Program = {
   flags: [
     { name: 'kills', value: 'N', help: 'how often the leader is killed (default 5)' },
     { name: 'hang', help: 'pause the leader with SIGSTOP instead of killing it' },
+    { name: 'hang-disk', help: 'hold back the log writes of the leader instead of killing it' },
     { name: 'hand-overs', value: 'N', help: 'instead: restart the leader N times; no request may fail' },
     { name: 'transfers', value: 'N', help: 'instead: transfer the leadership N times, without a restart' },
     { name: 'rolling', help: 'instead: restart each node in turn; no request may fail' },
@@ -62,9 +63,10 @@ const { numbers, args, json } = readCommandLine(program, (given) => ({
     rounds: given.integer('rounds', 1, 100) ?? 3,
     changes: given.integer('changes', 1, 1_000) ?? 50,
     roundTripMs: roundTripOf(given),
+    hangs: hangingOf(given),
     rate: given.integer('rate', 1, 20_000) ?? 400,
     writers: given.integer('writers', 1, 64) ?? 4,
-    nodes: nodesOf(given.text('nodes') ?? '3', firstGiven(given, ['hang', 'transfers'])),
+    nodes: nodesOf(given.text('nodes') ?? '3', firstGiven(given, ['hang', 'hang-disk', 'transfers'])),
     seed: given.integer('seed', 0, 2 ** 32) ?? randomInt(2 ** 31),
   },
   args: given,
@@ -80,6 +82,22 @@ function nodesOf(text: string, flag: string | undefined): number {
   if (flag !== undefined && text === '1') throw new CodedError('USAGE', `--${flag} needs 3 or 5 nodes`);
   if (/^[135]$/.test(text)) return Number(text);
   throw new CodedError('USAGE', `--nodes must be 1 or 3 or 5, not "${text}"`);
+}
+
+function hangingOf(given: Arguments): Hanging {
+  if (!given.has('hang-disk')) return given.has('hang') ? 'process' : null;
+  const other = firstGiven(given, [
+    'hang',
+    'hand-overs',
+    'transfers',
+    'rolling',
+    'mix',
+    'members',
+    'damage',
+    'file',
+  ]);
+  if (other !== undefined) throw new CodedError('USAGE', `--hang-disk and --${other} exclude each other`);
+  return 'disk';
 }
 
 function roundTripOf(given: Arguments): number {
@@ -113,7 +131,7 @@ interface DrillKind {
 
 function kindOf(): DrillKind {
   const { kills, rounds, changes, nodes } = numbers;
-  const options = { ...numbers, hangs: args.has('hang'), tell };
+  const options = { ...numbers, tell };
   if (args.has('members')) {
     const cluster = { ...membersDrillSize, proxied: true };
     return { what: `${changes} changes of members`, cluster, run: (at) => runMembers(at, options) };
@@ -140,7 +158,7 @@ function kindOf(): DrillKind {
   }
   return {
     what: `${kills} ${options.hangs ? 'hangs' : 'kills'}`,
-    cluster: { nodes },
+    cluster: { nodes, disksCanHang: options.hangs === 'disk' },
     run: (at) => runDrill(at, options),
   };
 }

@@ -1,10 +1,13 @@
-/** A leader that gets one message after the other writes its log synchronously, so a stall of its disk stops its thread. */
+/** A stall stops the thread of a leader that writes synchronously, as it does for one message after the other. Any other leader keeps running. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
 import { connect } from '../../src/client/index.ts';
+import { setDiskHanging } from '../harness/hanging-disk.ts';
+import { LineClient } from '../harness/line-client.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
+import { until } from '../harness/until.ts';
 import { fileTimeoutMs } from './support/file-timeout.ts';
 
 /** With a slow disk, a leader never writes synchronously. */
@@ -55,3 +58,33 @@ t.test(
     );
   },
 );
+
+t.test('the readers of a leader whose disk hangs get their messages from another node', async (t) => {
+  const cluster = await RealCluster.start({ label: 'hanging', disksCanHang: true });
+  const [ann, bob] = [connect({ nodes: cluster.httpAddresses }), connect({ nodes: cluster.httpAddresses })];
+  t.teardown(async () => {
+    await Promise.all([ann.close(), bob.close()]);
+    await cluster.dispose();
+  });
+  for (const [name, client] of Object.entries({ ann, bob })) {
+    await client.register(name, password);
+    await client.login(name, password);
+  }
+  const texts: string[] = [];
+  bob.onMessage(({ text }) => void texts.push(text));
+  const { id } = await cluster.leader();
+  const line = await LineClient.open(cluster.node(id).chatPort);
+  await line.ask(`2|ann|${password}`);
+
+  setDiskHanging(cluster.dataPath(id), true);
+  t.match(await ann.send('bob', 'hello'), { kind: 'receipt' });
+  await until('bob has the message', patienceMs, () => texts.length > 0);
+  t.match(await line.next(patienceMs), /^Error UNAVAILABLE/);
+  await line.closed();
+  t.match(await cluster.get(id, '/readyz'), { status: 503 });
+
+  setDiskHanging(cluster.dataPath(id), false);
+  await cluster.ready(id);
+  await cluster.converged();
+  t.same(texts, ['hello']);
+});

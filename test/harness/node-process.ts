@@ -11,6 +11,8 @@ export interface NodeProcessOptions {
   readonly peerListen?: number | undefined;
   /** Directory from `buildPrograms` with another version. */
   readonly programs?: string | undefined;
+  /** For Node.js itself. */
+  readonly nodeArguments?: readonly string[];
   /** A command that replaces itself by Node.js, such as `prlimit`. */
   readonly wrapper?: readonly string[];
 }
@@ -48,6 +50,7 @@ export class NodeProcess {
       ...(options.peerListen === undefined ? [] : ['--peer-listen', `${options.peerListen}`]),
     ];
     const [command, ...rest] = [...(options.wrapper ?? []), process.execPath];
+    rest.push(...(options.nodeArguments ?? []));
     this.#child = spawn(command, [...rest, ...programArguments('node', options.programs), ...flags], {
       cwd: checkout,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

@@ -6,6 +6,7 @@ import { loadClusterKey } from '../../src/replication/transport/cluster-key.ts';
 import { keyFiles } from '../../src/tls/key-directory.ts';
 import { makeKeys } from '../../src/tls/key-maker.ts';
 import { plainTrust, type Trust, trustKeys } from '../../src/tls/trust.ts';
+import { preloadArguments } from './hanging-disk.ts';
 import { type HttpAnswer, httpGet } from './http-get.ts';
 import { type Exit, NodeProcess } from './node-process.ts';
 import { PeerProxy } from './peer-proxy.ts';
@@ -35,6 +36,8 @@ export interface RealClusterOptions {
   readonly spares?: number;
   /** Puts a proxy between all nodes. */
   readonly proxied?: boolean;
+  /** Allows `setDiskHanging`. */
+  readonly disksCanHang?: boolean;
   /** Creates keys and uses TLS on every port. */
   readonly tls?: boolean;
   /** Further keys of the configuration file, such as `compaction`. */
@@ -64,6 +67,7 @@ interface Layout {
   /** The configuration file without its nodes. */
   readonly config: Readonly<Record<string, unknown>>;
   readonly trust: Trust;
+  readonly disksCanHang: boolean;
 }
 
 const readyMs = 60_000;
@@ -81,6 +85,7 @@ export class RealCluster {
   readonly #config: Readonly<Record<string, unknown>>;
   #listed: ReadonlySet<number>;
   readonly #logLevel: string;
+  readonly #disksCanHang: boolean;
   /** Nodes that run another version, with the directory of its programs. */
   readonly programs = new Map<number, string>();
   readonly #running = new Map<number, NodeProcess>();
@@ -97,13 +102,14 @@ export class RealCluster {
     this.trust = layout.trust;
     this.#listed = new Set(layout.listed);
     this.#logLevel = logLevel;
+    this.#disksCanHang = layout.disksCanHang;
     process.once('exit', this.#onExit);
   }
 
   /** Creates the directory and the configuration file, but starts nothing. */
   static async prepare(options: RealClusterOptions = {}): Promise<RealCluster> {
     const { nodes = 3, spares = 0, proxied = false, config = {}, logLevel = 'info' } = options;
-    const { label = 'cluster', tls = false, listeners = [] } = options;
+    const { label = 'cluster', tls = false, listeners = [], disksCanHang = false } = options;
     const allNodes = await allocateNodes(nodes + spares, listeners, proxied);
     const routes = allNodes.map(({ id, peerPort: port, peerListen: target = 0 }) => ({ id, port, target }));
     const proxy = proxied ? await PeerProxy.open(routes) : null;
@@ -121,7 +127,7 @@ export class RealCluster {
     const trust = tls ? await makeTrust(root, label, allNodes) : plainTrust;
     const cluster = new RealCluster(
       root,
-      { allNodes: allNodes, proxy, listed, config: file, trust },
+      { allNodes: allNodes, proxy, listed, config: file, trust, disksCanHang },
       logLevel,
     );
     await cluster.list(listed);
@@ -194,6 +200,7 @@ export class RealCluster {
       logLevel: this.#logLevel,
       peerListen: this.node(id).peerListen,
       programs: this.programs.get(id),
+      nodeArguments: this.#disksCanHang ? preloadArguments(this.dataPath(id)) : [],
       wrapper,
     });
     this.#running.set(id, node);

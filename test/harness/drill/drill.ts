@@ -1,6 +1,7 @@
 /** Kills the leader at random times under load and restarts it. Reports violations and outages. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../../src/base/prng.ts';
+import { setDiskHanging } from '../hanging-disk.ts';
 import type { NodeStatus, RealCluster } from '../real-cluster.ts';
 import { quantile, worstGapMs } from './outages.ts';
 import {
@@ -12,10 +13,12 @@ import {
 } from './under-load.ts';
 import { loadFailures } from './violations.ts';
 
+export type Hanging = 'process' | 'disk' | null;
+
 export interface DrillOptions {
   readonly kills: number;
-  /** Pauses the leader instead, so that its connections stay open. */
-  readonly hangs?: boolean;
+  /** Pauses the leader or the writes to its log instead, so that its connections stay open. */
+  readonly hangs?: Hanging;
   /** Sends per second of all writers together. */
   readonly rate: number;
   readonly writers: number;
@@ -78,7 +81,7 @@ export async function runDrill(cluster: RealCluster, options: DrillOptions): Pro
         random,
         kills,
         failures,
-        hangs: options.hangs === true,
+        hangs: options.hangs ?? null,
         tell: options.tell,
       });
     }
@@ -88,7 +91,7 @@ export async function runDrill(cluster: RealCluster, options: DrillOptions): Pro
 }
 
 interface Killing {
-  readonly hangs: boolean;
+  readonly hangs: Hanging;
   readonly random: Random;
   readonly kills: Kill[];
   readonly failures: string[];
@@ -103,9 +106,10 @@ async function killLeader(cluster: RealCluster, stage: LoadContext, killing: Kil
     victim = await leaderBeforeFault(cluster, stage);
     const { id } = victim;
     const atMs = performance.now();
-    if (hangs) cluster.signal(id, 'SIGSTOP');
+    if (hangs) setHanging(cluster, id, hangs, true);
     else await cluster.end(id, 'SIGKILL');
-    const revive = async (): Promise<void> => (hangs ? cluster.signal(id, 'SIGCONT') : cluster.restart(id));
+    const revive = async (): Promise<void> =>
+      hangs ? setHanging(cluster, id, hangs, false) : cluster.restart(id);
     const restDown = delay(between(random, downMs));
     // A single node has no successor, so the outage lasts until it has restarted.
     const restarted = cluster.nodes.length > 1 ? null : restDown.then(revive);
@@ -127,9 +131,14 @@ async function killLeader(cluster: RealCluster, stage: LoadContext, killing: Kil
     const reason = error instanceof Error ? error.message : String(error);
     const round = `kill ${kills.length + 1}${victim === undefined ? '' : `, of node ${victim.id}`}`;
     failures.push(`${round}: ${reason}`);
-    if (victim !== undefined) cluster.signal(victim.id, 'SIGCONT');
+    if (victim !== undefined) setHanging(cluster, victim.id, hangs, false);
     if (victim !== undefined && !cluster.runningIds.includes(victim.id)) cluster.run(victim.id);
   }
+}
+
+function setHanging(cluster: RealCluster, id: number, what: Hanging, hangs: boolean): void {
+  if (what === 'disk') setDiskHanging(cluster.dataPath(id), hangs);
+  else cluster.signal(id, hangs ? 'SIGSTOP' : 'SIGCONT');
 }
 
 function report(
