@@ -27,6 +27,16 @@ t.test('shrink: a failing plan is reduced to a small one that fails in the same 
   t.ok(small.endMs < plan.endMs);
 });
 
+t.test('shrink: another failure of the same kind does not replace the first one', async (t) => {
+  const plan = planOf({ ...options, seconds: 7 });
+  const report = await simulatePlan(plan, null);
+  const run = async ({ actions }: typeof plan) => {
+    const text = actions.length < 2 ? 'send of ann' : `delete of eve, asked at ${actions.length} s`;
+    return { ...report, findings: [{ kind: 'refused' as const, text, atMs: plan.endMs }] };
+  };
+  t.equal((await shrink(plan, run, () => undefined)).actions.length, 2);
+});
+
 t.test('trace: it does not change the run, and contains messages and faults', async (t) => {
   const lines: string[] = [];
   const plan = planOf({ ...options, mutant: null });

@@ -1,4 +1,5 @@
 /** Reduces a failing plan to few faults and actions that still fail in the same way. */
+import type { Violation } from '../checkers/history.ts';
 import type { Plan } from './plan.ts';
 import type { RunReport } from './run.ts';
 
@@ -12,13 +13,13 @@ export async function shrink(
   mostRuns = MOST_RUNS,
 ): Promise<Plan> {
   const first = await run(plan);
-  const kind = first.findings[0]?.kind;
-  if (kind === undefined) return plan;
+  const [wanted] = first.findings;
+  if (wanted === undefined) return plan;
   let runs = 1;
   const fails = async (smaller: Plan): Promise<boolean> => {
     if (runs >= mostRuns) return false;
     runs++;
-    return (await run(smaller)).findings.some((finding) => finding.kind === kind);
+    return (await run(smaller)).findings.some((finding) => signatureOf(finding) === signatureOf(wanted));
   };
   let small = await shortened(plan, first, fails);
   for (let size = -1; size !== small.faults.length + small.actions.length; ) {
@@ -32,6 +33,11 @@ export async function shrink(
     tell(`${runs} runs: ${small.faults.length} faults, ${small.actions.length} operations`);
   }
   return small;
+}
+
+/** The kind alone is too little: without its operations, a plan has refusals of its own, because the sessions expire. */
+function signatureOf({ kind, text }: Violation): string {
+  return `${kind} ${text.split('\n', 1).join().replaceAll(/\d+/g, '')}`;
 }
 
 /** Drops what is planned for after the failure. */
