@@ -45,6 +45,9 @@ export class LogAgreement {
       return entries[index - start.index - 1]?.term;
     };
     const keeps = onDurable.index <= start.index || found(onDurable.index) === onDurable.term;
+    // A crash came between the two steps of installing a snapshot. The node must restart this log before it applies anything.
+    if (found(log.applied) !== this.#committed[log.applied]?.term)
+      log.applied = Math.min(log.applied, start.index);
     log.restart(start);
     const violation = this.onAppend(node, entries);
     log.durable = { index: last, term: entries.at(-1)?.term ?? start.term };

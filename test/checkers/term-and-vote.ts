@@ -24,7 +24,7 @@ export class TermsAndVotes {
     this.#durable.set(disk, now);
   }
 
-  /** The node sends its vote to a candidate. */
+  /** The node sends its vote to a candidate, or leads with its vote for itself. */
   onVoteSent(disk: number, { term, vote }: TermAndVote): Violation | null {
     const onDurable = this.#durable.get(disk);
     // A vote in a later term is harmless: the node never votes in an earlier one again.
@@ -34,7 +34,7 @@ export class TermsAndVotes {
     )
       return null;
     const has = onDurable === undefined ? 'nothing' : `term ${onDurable.term} with vote ${onDurable.vote}`;
-    const text = `node ${disk} tells ${vote} that it has its vote in term ${term}; on its disk is ${has}`;
+    const text = `node ${disk} acts on its vote for ${vote} in term ${term}; on its disk is ${has}`;
     return { kind: 'not-durable', text };
   }
 

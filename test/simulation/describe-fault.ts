@@ -9,6 +9,8 @@ export function describeFault(fault: Fault): string {
       return `machine ${fault.node} loses its power, for ${seconds(fault.forMs)}`;
     case 'power-all':
       return `all machines lose their power, for ${seconds(fault.forMs)}`;
+    case 'power-in-write':
+      return `the next machine that writes a ${fault.write} to its log will lose its power, for ${seconds(fault.forMs)}`;
     case 'stop':
       return `node ${fault.node} is stopped cleanly, for ${seconds(fault.forMs)}`;
     case 'pause':
@@ -27,6 +29,8 @@ export function describeFault(fault: Fault): string {
       return `frames take ${fault.leastMs} to ${fault.leastMs + fault.spreadMs} ms, for ${seconds(fault.forMs)}`;
     case 'slow-disk':
       return `syncs of machine ${fault.node} take up to ${fault.spreadMs} ms, for ${seconds(fault.forMs)}`;
+    case 'stalled-disk':
+      return `the disk of machine ${fault.node} stalls, for ${seconds(fault.forMs)}`;
     case 'failing-disk':
       return `the next write or sync of machine ${fault.node} fails`;
     case 'full-disk':

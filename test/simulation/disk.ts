@@ -68,10 +68,10 @@ export class MachineDisk {
   }
 
   /** The power fails: each unsynced change is kept or lost at random. */
-  losePower(): void {
+  losePower(keptBytes?: number): void {
     const files = this.tree.files();
     for (const names of this.tree.directories.values()) this.#loseNames(names);
-    for (const inode of files) inode.losePower(this.#random);
+    for (const inode of files) inode.losePower(this.#random, keptBytes);
     for (const level of this.levels.values()) level.losePower(this.#random);
   }
 

@@ -2,9 +2,17 @@
 export type Fault =
   /** kill -9: written data is kept. */
   | { readonly kind: 'kill'; readonly node: number; readonly forMs: number }
-  /** Power loss: unsynced data is kept or lost at random, and peers are not notified. */
-  | { readonly kind: 'power'; readonly node: number; readonly forMs: number }
+  /** Power loss: unsynced data is kept or lost at random, and peers are not notified. `keptBytes`: of each write, exactly the first ones are kept. */
+  | { readonly kind: 'power'; readonly node: number; readonly keptBytes?: number; readonly forMs: number }
   | { readonly kind: 'power-all'; readonly forMs: number }
+  /** The next machine that begins a log write of this kind loses its power `afterMs` later. */
+  | {
+      readonly kind: 'power-in-write';
+      readonly write: RareWrite;
+      readonly keptBytes: number;
+      readonly afterMs: number;
+      readonly forMs: number;
+    }
   /** SIGTERM: a clean stop that seals the log. */
   | { readonly kind: 'stop'; readonly node: number; readonly forMs: number }
   /** SIGSTOP, later SIGCONT. */
@@ -35,6 +43,8 @@ export type Fault =
       readonly forMs: number;
     }
   | { readonly kind: 'slow-disk'; readonly node: number; readonly spreadMs: number; readonly forMs: number }
+  /** Each write that begins within `forMs` takes that long. */
+  | { readonly kind: 'stalled-disk'; readonly node: number; readonly forMs: number }
   | { readonly kind: 'failing-disk'; readonly node: number; readonly count: number }
   | { readonly kind: 'full-disk'; readonly node: number; readonly freeBytes: number; readonly forMs: number }
   /** Flips a bit in the log or the state of a stopped node. */
@@ -66,6 +76,10 @@ export type Fault =
   | { readonly kind: 'client-restart'; readonly client: number }
   /** Kills a client and starts it again without its session. */
   | { readonly kind: 'client-anew'; readonly client: number };
+
+/** Log writes that a power loss at a random time almost never meets. `restart` is a compaction or follows a snapshot. */
+export const rareWrites = ['vote', 'replacement', 'member change', 'restart'] as const;
+export type RareWrite = (typeof rareWrites)[number];
 
 export type FaultKind = Fault['kind'];
 

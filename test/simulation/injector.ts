@@ -1,7 +1,7 @@
 /** Injects the planned faults and reverts them. */
 import { type ClientNetwork, defaultDelay } from './client-network.ts';
 import { dropStateBatch, flipLogBit, flipStateBit } from './damage.ts';
-import type { Fault, FaultKind, PlannedFault } from './faults.ts';
+import type { Fault, FaultKind, PlannedFault, RareWrite } from './faults.ts';
 import type { PeerNetwork } from './network.ts';
 import type { Operator } from './operator.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
@@ -24,6 +24,7 @@ export class Injector {
   #isRecovering = false;
   #deposing: Extract<Fault, { kind: 'depose' }> | null = null;
   #depositionsLeft = 0;
+  readonly #awaitedWrites = new Map<RareWrite, Extract<Fault, { kind: 'power-in-write' }>>();
   /** First injection of each kind. */
   readonly firstMs = new Map<FaultKind, number>();
   onFault: (fault: Fault) => void = () => undefined;
@@ -80,6 +81,9 @@ export class Injector {
       case 'pause':
       case 'hand-over':
         return this.#injectProcessFault(fault);
+      case 'power-in-write':
+        this.#awaitedWrites.set(fault.write, fault);
+        return true;
       case 'retire':
         if (!operator.claim(fault.node)) return false;
         operator.retire(fault.node);
@@ -93,6 +97,7 @@ export class Injector {
       case 'slow-network':
         return this.#injectNetworkFault(fault);
       case 'slow-disk':
+      case 'stalled-disk':
       case 'failing-disk':
       case 'full-disk':
       case 'flip':
@@ -120,7 +125,8 @@ export class Injector {
       case 'kill':
       case 'power':
         if (cluster.node(fault.node) === undefined) return false;
-        cluster.kill(fault.node, fault.kind === 'power');
+        if (fault.kind === 'power') cluster.kill(fault.node, true, fault.keptBytes);
+        else cluster.kill(fault.node, false);
         this.#revertAfter(fault.forMs, () => cluster.start(fault.node));
         return true;
       case 'power-all':
@@ -212,6 +218,16 @@ export class Injector {
     this.#revertAfter(fault.afterMs, () => this.#isolate(node, 'silence', forMs));
   }
 
+  /** Called when a node begins such a write. */
+  onWrite(node: number, write: RareWrite): void {
+    const awaited = this.#awaitedWrites.get(write);
+    if (awaited === undefined) return;
+    this.#awaitedWrites.delete(write);
+    const { afterMs, keptBytes, forMs } = awaited;
+    const atMs = this.#options.world.nowMs + afterMs;
+    this.plan([{ atMs, fault: { kind: 'power', node, keptBytes, forMs } }]);
+  }
+
   #interrupt(a: number, b: number, how: 'cut' | 'silence', forMs: number): void {
     const { peers } = this.#options;
     const what = how === 'cut' ? 'cut' : 'silent';
@@ -226,14 +242,18 @@ export class Injector {
   #injectDiskFault(
     fault: Extract<
       Fault,
-      { kind: 'slow-disk' | 'failing-disk' | 'full-disk' | 'flip' | 'hole' | 'rot' | 'wipe' }
+      { kind: 'slow-disk' | 'stalled-disk' | 'failing-disk' | 'full-disk' | 'flip' | 'hole' | 'rot' | 'wipe' }
     >,
   ): boolean {
     const { cluster } = this.#options;
     const { faults } = cluster.machine(fault.node).disk;
     switch (fault.kind) {
       case 'slow-disk':
-        faults.slowMs = { least: 0.2, spread: fault.spreadMs };
+      case 'stalled-disk':
+        faults.slowMs =
+          fault.kind === 'slow-disk'
+            ? { least: 0.2, spread: fault.spreadMs }
+            : { least: fault.forMs, spread: 2 };
         this.#revertAfter(fault.forMs, () => {
           faults.slowMs = { least: 0.2, spread: 1 };
         });

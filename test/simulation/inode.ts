@@ -97,8 +97,8 @@ export class Inode {
     this.#pending = this.#pending.filter(({ number }) => number > upTo);
   }
 
-  /** Each sector of each unsynced write is kept or lost at random. */
-  losePower(random: Random): void {
+  /** Each sector of each unsynced write is kept or lost at random. With `keptBytes`, each ends there, like a short write. */
+  losePower(random: Random, keptBytes?: number): void {
     const pending = this.#pending;
     const hidden = this.#hidden;
     this.#pending = [];
@@ -107,7 +107,7 @@ export class Inode {
     for (const { offset, onDisk } of hidden.reverse()) {
       if (offset < this.#size) this.#put(onDisk.subarray(0, this.#size - offset), offset);
     }
-    for (const change of pending) this.#redoSome(change, random);
+    for (const change of pending) this.#redoSome(change, random, keptBytes);
   }
 
   flipBit(offset: number, bit: number): void {
@@ -134,13 +134,13 @@ export class Inode {
     this.#put(old, offset);
   }
 
-  #redoSome({ offset, bytes, sizeAfter }: Change, random: Random): void {
+  #redoSome({ offset, bytes, sizeAfter }: Change, random: Random, keptBytes?: number): void {
     if (bytes === null) {
       if (random.below(2) === 0) this.#resize(sizeAfter);
       return;
     }
-    for (const [from, to] of sectors(offset, bytes.length)) {
-      if (random.below(2) === 0) continue;
+    for (const [from, to] of sectors(offset, Math.min(bytes.length, keptBytes ?? bytes.length))) {
+      if (keptBytes === undefined && random.below(2) === 0) continue;
       this.#put(bytes.subarray(from, to), offset + from);
       this.#size = Math.max(this.#size, offset + to);
     }

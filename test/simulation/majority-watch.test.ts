@@ -10,11 +10,13 @@ interface Situation {
   /** Pairs that cannot reach each other. */
   readonly apart?: readonly (readonly [number, number])[];
   readonly elected?: readonly [number, number] | readonly [];
+  /** When node 2 enters a term above that of the first leader. */
+  readonly higherTermAtMs?: number;
 }
 
 /** Returns the violations within `seconds`; the given nodes are elected at the start and one second before the end. */
 async function findings(
-  { serving = [], down = [], apart = [], elected = [] }: Situation,
+  { serving = [], down = [], apart = [], elected = [], higherTermAtMs = Number.POSITIVE_INFINITY }: Situation,
   seconds: number,
 ): Promise<string[]> {
   const world = new World();
@@ -27,7 +29,11 @@ async function findings(
   };
   const host = { name: 'node', number: 1, isAlive: true, isPaused: false, backlog: [] };
   const healthyDisk = { failing: 0, freeBytes: Number.POSITIVE_INFINITY, slowMs: { least: 0.2, spread: 1 } };
-  const nodes = [1, 2, 3].map((id) => ({ host, service: { barrier: () => answer(id) } }));
+  const nodes = [1, 2, 3].map((id) => ({
+    host,
+    engine: { status: () => ({ term: id === 2 && world.nowMs >= higherTermAtMs ? 2 : 1 }) },
+    service: { barrier: () => answer(id) },
+  }));
   const watch = new MajorityWatch({
     world,
     peers: { path },
@@ -40,7 +46,7 @@ async function findings(
   });
   watch.start();
   for (const [i, node] of elected.entries()) {
-    world.after(i === 0 ? 0 : (seconds - 1) * 1_000, 'client', null, () => watch.onElection(node));
+    world.after(i === 0 ? 0 : (seconds - 1) * 1_000, 'client', null, () => watch.onElection(node, 1 + 2 * i));
   }
   await world.run(seconds * 1_000);
   return found;
@@ -88,4 +94,10 @@ t.test('majority watch: detects an election although a majority can reach the le
   ]);
   t.same(await findings({ serving, apart: [[2, 3]], elected: [3, 2] }, 3), [], 'too soon to tell');
   t.same(await findings({ serving, elected: [3, 2], down: [3] }, 9), [], 'the old leader is down');
+});
+
+t.test('majority watch: a higher term explains an election only if it dates from the faults', async (t) => {
+  const situation = { serving: [1, 2, 3], apart: [[2, 3]], elected: [3, 3] } as const;
+  t.same(await findings({ ...situation, higherTermAtMs: 0 }, 9), []);
+  t.equal((await findings({ ...situation, higherTermAtMs: 4_000 }, 9)).length, 1);
 });

@@ -19,9 +19,13 @@ const SETTLED_MS = 3_000;
 interface Nodes {
   readonly machines: readonly { readonly node: number }[];
   machine(id: number): { readonly disk: { readonly faults: DiskFaults } };
-  node(
-    id: number,
-  ): { readonly host: EventHost; readonly service: { barrier(): Promise<void> } | null } | undefined;
+  node(id: number):
+    | {
+        readonly host: EventHost;
+        readonly engine: { status(): { readonly term: number } } | null;
+        readonly service: { barrier(): Promise<void> } | null;
+      }
+    | undefined;
 }
 
 export interface MajorityWatchOptions {
@@ -35,6 +39,8 @@ interface Majority {
   readonly nodes: readonly number[];
   /** Start of the healthy period, or null. */
   sinceMs: number | null;
+  /** The highest term of any node before that period had settled. */
+  earlierTerm: number;
 }
 
 export class MajorityWatch {
@@ -44,31 +50,42 @@ export class MajorityWatch {
   /** Nodes with a pending barrier. A restarted node is another object, since the old one never answers. */
   readonly #pending = new WeakSet<object>();
   #leader: number | null = null;
+  #leaderTerm = 0;
+  #highestTerm = 0;
 
   constructor(options: MajorityWatchOptions) {
     this.#options = options;
     const nodes = options.cluster.machines.map(({ node }) => node);
     const least = Math.floor(nodes.length / 2) + 1;
-    this.#majorities = combinations(nodes, least).map((chosen) => ({ nodes: chosen, sinceMs: null }));
+    this.#majorities = combinations(nodes, least).map((chosen) => ({
+      nodes: chosen,
+      sinceMs: null,
+      earlierTerm: 0,
+    }));
   }
 
   start(): void {
-    this.#options.world.after(POLL_MS, 'client', null, () => {
+    const { world, cluster } = this.#options;
+    world.after(POLL_MS, 'client', null, () => {
       this.start();
+      const terms = cluster.machines.map(({ node }) => cluster.node(node)?.engine?.status().term ?? 0);
+      this.#highestTerm = Math.max(this.#highestTerm, ...terms);
       for (const majority of this.#majorities) this.#check(majority);
     });
   }
 
   /** Called when a node becomes leader of a new term. */
-  onElection(node: number): void {
+  onElection(node: number, term: number): void {
     const { world, report } = this.#options;
-    const before = this.#leader;
+    const [before, termBefore] = [this.#leader, this.#leaderTerm];
     this.#leader = node;
+    this.#leaderTerm = term;
     if (before === null) return;
     for (const majority of this.#majorities) {
       const { nodes, sinceMs } = majority;
       if (!nodes.includes(before) || sinceMs === null || world.nowMs - sinceMs < SETTLED_MS) continue;
-      if (!this.#areHealthy(nodes)) continue;
+      // A term never decreases, so a node that entered a higher one during the faults can return only through an election.
+      if (!this.#areHealthy(nodes) || majority.earlierTerm > termBefore) continue;
       const text = `node ${node} is elected, although node ${before} led nodes ${nodes.join(' and ')}, which have been healthy and connected since ${seconds(sinceMs)}`;
       report({ kind: 'needless-election', text });
     }
@@ -76,7 +93,8 @@ export class MajorityWatch {
 
   #check(majority: Majority): void {
     const { nowMs } = this.#options.world;
-    const { nodes } = majority;
+    const { nodes, sinceMs } = majority;
+    if (sinceMs === null || nowMs - sinceMs < SETTLED_MS) majority.earlierTerm = this.#highestTerm;
     if (!this.#areHealthy(nodes)) {
       majority.sinceMs = null;
       return;

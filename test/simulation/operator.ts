@@ -145,7 +145,9 @@ export class Operator {
       ended = true;
       timeout.cancel();
       // After an unknown outcome a refusal is not final: the first attempt may have succeeded.
-      if (outcome.kind === 'done' || tries === 0 || (outcome.kind === 'refused' && tries === 6)) end(outcome);
+      if (outcome.kind === 'done' || (outcome.kind === 'refused' && tries === 6)) end(outcome);
+      else if (tries === 0)
+        end(outcome.kind === 'refused' && outcome.code !== 'UNAVAILABLE' ? outcome : { kind: 'unknown' });
       else world.after(POLL_MS, 'client', null, () => this.#attempt(change, tag, tries - 1, end));
     };
     const timeout = world.after(TIMEOUT_MS, 'client', null, () => settle({ kind: 'unknown' }));

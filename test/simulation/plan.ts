@@ -3,7 +3,7 @@ import { type Random, seededRandom } from '../../src/base/prng.ts';
 import type { CompactionSettings } from '../../src/replication/replica/compaction.ts';
 import type { EngineTimings } from '../../src/replication/replica/driver.ts';
 import { crowdSizes } from './bystanders.ts';
-import type { Fault, FaultKind, PlannedFault } from './faults.ts';
+import { type Fault, type FaultKind, type PlannedFault, rareWrites } from './faults.ts';
 import { type ProfileName, profiles } from './profiles.ts';
 
 export type Amendment = 'edit' | 'delete' | 'react';
@@ -136,10 +136,21 @@ function makeFault(kind: FaultKind, nodes: number, random: Random): Fault {
     case 'stop':
     case 'pause':
     case 'wipe':
+    case 'stalled-disk':
     case 'client-silence':
       return { kind, node, forMs };
     case 'power-all':
       return { kind, forMs };
+    case 'power-in-write': {
+      const write = rareWrites[random.below(rareWrites.length)] ?? 'vote';
+      return {
+        kind,
+        write,
+        keptBytes: random.below(random.below(4) === 0 ? 2_000 : 150),
+        afterMs: random.below(2) === 0 ? 0 : 3 * random.fraction(),
+        forMs,
+      };
+    }
     case 'cut':
     case 'silence':
       return { kind, node, other, forMs };

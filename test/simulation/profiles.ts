@@ -7,6 +7,8 @@ export const profileNames = [
   'partial',
   'elections',
   'storage',
+  'torn-writes',
+  'stalls',
   'disk-space',
   'damage',
   'clocks',
@@ -98,6 +100,18 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
   /** Short leaderships: terms with entries that only one node has. */
   elections: { faults: { depose: 5, isolate: 2, 'hand-over': 1, kill: 1 }, pick: 1, everyMs: 5_000 },
   storage: { faults: storage, pick: 0.6, everyMs: 4_000 },
+  /** Power losses within the writes that changes of leader and members cause. */
+  'torn-writes': {
+    faults: { 'power-in-write': 16, depose: 3, 'hand-over': 2, 'slow-disk': 2, retire: 1 },
+    pick: 1,
+    everyMs: 1_000,
+  },
+  /** Disks that hang or are slow, also during elections. */
+  stalls: {
+    faults: { 'stalled-disk': 5, 'slow-disk': 3, 'hand-over': 2, power: 2, kill: 1, isolate: 1 },
+    pick: 0.9,
+    everyMs: 3_000,
+  },
   /** Full disks together with restarts. */
   'disk-space': { faults: { 'full-disk': 4, kill: 2, power: 3, stop: 1 }, pick: 1, everyMs: 3_000 },
   /** Damage in a stored state, with restarts that read it. */

@@ -120,6 +120,7 @@ export class Run {
       restartClient,
     });
     this.watch.onElection = (node) => this.injector.onElection(node);
+    this.watch.onWrite = (node, write) => this.injector.onWrite(node, write);
     if (plan.requestsBarriers === true) this.watch.onApplied = (index) => this.#requestBarriers(index);
     trace?.attach({
       world,
@@ -157,7 +158,7 @@ export class Run {
       majority.start();
       watch.onElection = (node) => {
         this.injector.onElection(node);
-        majority.onElection(node);
+        majority.onElection(node, watch.leaders.newestTerm);
       };
     }
     this.injector.plan(plan.faults);

@@ -86,13 +86,13 @@ export class SimulatedCluster {
   }
 
   /** Kills the process; with `power`, the machine loses power, too. */
-  kill(id: number, power: boolean): void {
+  kill(id: number, power: boolean, keptBytes?: number): void {
     const node = this.#nodes.get(id);
     if (node === undefined) return;
     this.#nodes.delete(id);
     node.end(!power);
     const { disk } = this.machine(id);
-    if (power) disk.losePower();
+    if (power) disk.losePower(keptBytes);
     else disk.loseProcess();
   }
 

@@ -23,6 +23,7 @@ import { ReferenceState } from '../checkers/reference-state.ts';
 import { TermsAndVotes } from '../checkers/term-and-vote.ts';
 import { combineHashes, hashBytes, hashText } from './digest.ts';
 import { engineWith } from './engine-with.ts';
+import type { RareWrite } from './faults.ts';
 import type { Tally } from './tally.ts';
 import type { World } from './world.ts';
 
@@ -50,6 +51,7 @@ export class Watch {
   readonly #hashes = new WeakMap<Uint8Array, number>();
 
   onElection: (node: number) => void = () => undefined;
+  onWrite: (node: number, write: RareWrite) => void = () => undefined;
   /** Called when the first node applies an entry. */
   onApplied: (index: number) => void = () => undefined;
 
@@ -84,6 +86,7 @@ export class Watch {
     this.#nodeOfDisk.set(disk, node);
     this.#checkRecovered(node, disk, log.recovered);
     const { report } = this;
+    let lastIndex = log.recovered.entries.at(-1)?.index ?? 0;
     const watched: LogStore = {
       get recovered() {
         return log.recovered;
@@ -91,8 +94,17 @@ export class Watch {
       get bytes() {
         return log.bytes;
       },
-      append: (write) => this.#append(node, disk, log, write),
+      append: (write) => {
+        const { hardState, entries } = write;
+        const first = entries[0];
+        if (hardState !== null && first === undefined) this.onWrite(node, 'vote');
+        if (first !== undefined && first.index <= lastIndex) this.onWrite(node, 'replacement');
+        if (entries.some(({ type }) => type !== 'normal')) this.onWrite(node, 'member change');
+        lastIndex = entries.at(-1)?.index ?? lastIndex;
+        return this.#append(node, disk, log, write);
+      },
       restart: async (start: LogStart, keep: boolean) => {
+        this.onWrite(node, 'restart');
         await log.restart(start, keep);
         report.call(this, this.logs.onRestart(node, start, keep));
       },
@@ -143,14 +155,15 @@ export class Watch {
     return type === 'normal' ? { index, term, hash } : { index, term, hash: hash ^ 1, changesMembers: true };
   }
 
-  /** Checks that a vote is durable before it is sent. */
+  /** Checks that a vote is durable before it is sent, and a leader's vote for itself before its entries are. */
   transport(transport: PeerTransport): PeerTransport {
     const send = transport.send.bind(transport);
     transport.send = (node, lane, frame) => {
       const decoded = decodeFrame(frame);
       for (const message of decoded?.kind === 'raft' ? decoded.messages : []) {
-        if (message.type !== 'MsgVoteResp' || message.reject) continue;
-        this.report(this.#terms.onVoteSent(message.from, { term: message.term, vote: message.to }));
+        const { type, from, to, term, reject } = message;
+        if (type === 'MsgApp') this.report(this.#terms.onVoteSent(from, { term, vote: from }));
+        if (type === 'MsgVoteResp' && !reject) this.report(this.#terms.onVoteSent(from, { term, vote: to }));
       }
       return send(node, lane, frame);
     };

@@ -6,6 +6,7 @@ import { Tracker } from '../../../src/raft/tracker.ts';
 import { decodeFrame } from '../../../src/replication/formats/peer-frames.ts';
 import type { PeerTransport } from '../../../src/replication/ports/peer-transport.ts';
 import type { LogStore } from '../../../src/wal/log-store.ts';
+import { WriteBatch } from '../../../src/wal/write-batch.ts';
 import type { Machine } from '../machine.ts';
 import { withSmallAppends } from '../small-appends.ts';
 import { unchangedWiring } from '../wiring.ts';
@@ -50,6 +51,30 @@ const voteNotPersisted: Mutant = {
         log.append({ hardState: hardState === null ? null : { ...hardState, vote: 0 }, entries }),
       ),
   }),
+};
+
+const leadsBeforeFsync: Mutant = {
+  name: 'leads-before-fsync',
+  description: 'a candidate leads before its own vote is durable',
+  profile: 'stalls',
+  wiring: unchangedWiring,
+  patch: () => replaceMethod(Tracker.prototype, 'hasVoted', () => () => true),
+};
+
+const commitBeforeReplacement: Mutant = {
+  name: 'commit-before-replacement',
+  description: 'the log gets a commit index before the entries that replace its end',
+  profile: 'torn-writes',
+  wiring: unchangedWiring,
+  patch: () =>
+    replaceMethod(
+      WriteBatch.prototype,
+      'addWrite',
+      (original) =>
+        function (this: WriteBatch, write): void {
+          original.call(this, write, 0);
+        },
+    ),
 };
 
 /** Sends each append again after the next one. A network may do that; here it always happens. */
@@ -204,6 +229,8 @@ const rejoinAfterWipe: Mutant = {
 export const consensusMutants: readonly Mutant[] = [
   ackBeforeFsync,
   voteNotPersisted,
+  leadsBeforeFsync,
+  commitBeforeReplacement,
   commitOlderTerm,
   commitWithoutMajority,
   truncateCommitted,

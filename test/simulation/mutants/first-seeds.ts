@@ -2,6 +2,8 @@
 export const firstSeeds: Readonly<Record<string, number>> = {
   'ack-before-fsync': 9,
   'vote-not-persisted': 2,
+  'leads-before-fsync': 31,
+  'commit-before-replacement': 60,
   'commit-older-term': 15,
   'commit-without-majority': 2,
   'truncate-committed': 2,
