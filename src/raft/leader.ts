@@ -14,7 +14,7 @@ import { type ConfChange, type Entry, type Message, NONE, type ProposalRefusal, 
 export function stepLeader(core: Core, message: Message): ProposalRefusal | null {
   switch (message.type) {
     case 'MsgBeat':
-      broadcastHeartbeat(core, core.reads.newestContext());
+      broadcastHeartbeat(core, core.reads.newestTicket());
       return null;
     case 'MsgCheckQuorum':
       checkQuorum(core);

@@ -3,6 +3,7 @@ import type { MemberId, Message } from './types.ts';
 interface PendingRead {
   readonly request: Message;
   readonly index: number;
+  readonly contextKey: string;
   readonly acks: Set<MemberId>;
 }
 
@@ -16,43 +17,50 @@ export interface ConfirmedRead {
 export const MAX_PENDING_READS = 4096;
 
 /**
- * Reads that wait until a quorum confirms this leader (thesis §6.4). Heartbeats carry the context of the newest read;
- * its confirmation also confirms all older reads. Contexts must be unique in the cluster.
+ * Reads that wait until a quorum confirms this leader (thesis §6.4). Each gets a new ticket. Heartbeats carry the newest
+ * one; its confirmation also confirms all older reads.
+ *
+ * The caller's context cannot serve as the ticket: a request may be repeated, and a late answer to the heartbeat for its
+ * first copy says nothing about the reads that have arrived since.
  */
 export class ReadQueue {
-  /** In order of arrival. */
+  /** By ticket, in order of arrival. */
   readonly #reads = new Map<string, PendingRead>();
+  readonly #contextKeys = new Set<string>();
+  #tickets = 0;
   #newest: Uint8Array | null = null;
 
   get size(): number {
     return this.#reads.size;
   }
 
-  /** Adds a read unless its context is already pending. Returns false if the queue is full. */
-  add(context: Uint8Array, index: number, request: Message): boolean {
-    const key = keyOf(context);
-    if (this.#reads.has(key)) return true;
-    if (this.#reads.size >= MAX_PENDING_READS) return false;
-    this.#reads.set(key, { request, index, acks: new Set() });
-    this.#newest = context;
-    return true;
+  /** Adds a read unless its context is already pending. Returns the newest ticket, or null if the queue is full. */
+  add(context: Uint8Array, index: number, request: Message): Uint8Array | null {
+    const contextKey = keyOf(context);
+    if (this.#contextKeys.has(contextKey)) return this.#newest;
+    if (this.#reads.size >= MAX_PENDING_READS) return null;
+    this.#newest = Uint8Array.from(String(++this.#tickets), Number);
+    this.#reads.set(keyOf(this.#newest), { request, index, contextKey, acks: new Set() });
+    this.#contextKeys.add(contextKey);
+    return this.#newest;
   }
 
   /** Records a confirmation. Returns all members that confirmed this read, or null if it is not pending. */
-  acknowledge(from: MemberId, context: Uint8Array): ReadonlySet<MemberId> | null {
-    const read = this.#reads.get(keyOf(context));
+  acknowledge(from: MemberId, ticket: Uint8Array): ReadonlySet<MemberId> | null {
+    const read = this.#reads.get(keyOf(ticket));
     if (read === undefined) return null;
     read.acks.add(from);
     return read.acks;
   }
 
-  /** Removes and returns the read with this context and all older ones. */
-  release(context: Uint8Array): readonly ConfirmedRead[] {
-    const last = keyOf(context);
+  /** Removes and returns the read with this ticket and all older ones. */
+  release(ticket: Uint8Array): readonly ConfirmedRead[] {
+    const last = keyOf(ticket);
     const released: ConfirmedRead[] = [];
     if (!this.#reads.has(last)) return released;
     for (const [key, read] of this.#reads) {
       this.#reads.delete(key);
+      this.#contextKeys.delete(read.contextKey);
       released.push(read);
       if (key === last) break;
     }
@@ -60,18 +68,19 @@ export class ReadQueue {
     return released;
   }
 
-  newestContext(): Uint8Array | null {
+  newestTicket(): Uint8Array | null {
     return this.#newest;
   }
 
   clear(): void {
     this.#reads.clear();
+    this.#contextKeys.clear();
     this.#newest = null;
   }
 }
 
-function keyOf(context: Uint8Array): string {
+function keyOf(bytes: Uint8Array): string {
   let key = '';
-  for (const byte of context) key += String.fromCharCode(byte);
+  for (const byte of bytes) key += String.fromCharCode(byte);
   return key;
 }

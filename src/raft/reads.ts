@@ -5,14 +5,11 @@ import { type MemberId, type Message, NONE } from './types.ts';
 
 /**
  * Serves a linearizable read without a log entry (thesis §6.4). The answer is the commit index when the read arrived.
- * It is sent after a quorum confirmed this leader, and after an entry of the leader's own term was committed.
+ * It is sent after a quorum confirmed this leader, and after an entry of the leader's own term was committed. A sole voter
+ * waits for that entry too: a crash may have lost its commit index.
  */
 export function handleRead(core: Core, request: Message): void {
   if (request.context === null) return;
-  if (core.tracker.isSoleVoter(core.id)) {
-    answerRead(core, request, core.log.committed);
-    return;
-  }
   if (core.committedInOwnTerm()) {
     startRead(core, request);
     return;
@@ -32,30 +29,26 @@ export function startDeferredReads(core: Core): void {
 function startRead(core: Core, request: Message): void {
   const { context } = request;
   if (context === null) return;
-  switch (core.config.readOnly) {
-    case 'safe':
-      if (!core.reads.add(context, core.log.committed, request)) {
-        core.logger.debug(`${core.id} dropping a read: too many are waiting`);
-        return;
-      }
-      core.reads.acknowledge(core.id, context);
-      broadcastHeartbeat(core, context);
-      return;
-    case 'lease-based':
-      answerRead(core, request, core.log.committed);
-      return;
-    default:
-      core.config.readOnly satisfies never;
+  if (core.config.readOnly === 'lease-based' || core.tracker.isSoleVoter(core.id)) {
+    answerRead(core, request, core.log.committed);
+    return;
   }
+  const ticket = core.reads.add(context, core.log.committed, request);
+  if (ticket === null) {
+    core.logger.debug(`${core.id} dropping a read: too many are waiting`);
+    return;
+  }
+  core.reads.acknowledge(core.id, ticket);
+  broadcastHeartbeat(core, ticket);
 }
 
-/** A heartbeat response confirms the read with its context and all older ones. */
-export function confirmReads(core: Core, from: MemberId, context: Uint8Array): void {
+/** A heartbeat response confirms the read with its ticket and all older ones. */
+export function confirmReads(core: Core, from: MemberId, ticket: Uint8Array): void {
   if (core.config.readOnly !== 'safe') return;
-  const acks = core.reads.acknowledge(from, context);
+  const acks = core.reads.acknowledge(from, ticket);
   if (acks === null) return;
   if (core.tracker.voteResult((id) => (acks.has(id) ? true : undefined)) !== 'won') return;
-  for (const { request, index } of core.reads.release(context)) answerRead(core, request, index);
+  for (const { request, index } of core.reads.release(ticket)) answerRead(core, request, index);
 }
 
 function answerRead(core: Core, request: Message, index: number): void {

@@ -98,7 +98,7 @@ function maybeSendSnapshot(core: Core, to: MemberId, progress: Progress): boolea
   return true;
 }
 
-/** `context` belongs to the newest pending read, or is null. */
+/** `context` is the ticket of the newest pending read, or is null. */
 export function broadcastHeartbeat(core: Core, context: Uint8Array | null): void {
   for (const id of core.tracker.ids) {
     const progress = core.tracker.progress(id);

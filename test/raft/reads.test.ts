@@ -127,3 +127,21 @@ t.test('read index: a leader with a lease answers without a heartbeat round', (t
   t.equal(cluster.at(2).raw.basicStatus().leader, 1, 'forgetLeader has no effect with lease-based reads');
   t.end();
 });
+
+t.test('read index: a late confirmation of a repeated read does not confirm a newer one', (t) => {
+  const cluster = new Cluster(three);
+  const old = cluster.elect(1);
+  ask(cluster.at(2), 'repeated');
+  cluster.settle();
+  const late = cluster.sent.filter(({ to, context }) => to === 1 && context !== null);
+  t.match(late, [{ type: 'MsgReadIndex' }, { type: 'MsgHeartbeatResp' }]);
+  cluster.isolate(1);
+  cluster.elect(2);
+  cluster.propose(2, 'newer');
+  cluster.settle();
+  ask(old, 'stale');
+  for (const message of late) cluster.deliver(message);
+  cluster.settle();
+  t.same(answered(old), []);
+  t.end();
+});

@@ -1,4 +1,4 @@
-/** Power cuts during the log writes that a change of leader causes. */
+/** Power cuts before a term, an entry or a commit index is written. */
 import t from 'tap';
 import { TestCluster } from './support/test-cluster.ts';
 
@@ -55,4 +55,15 @@ t.test('power cut: a torn write does not commit the entries that it was to repla
     t.same(events, ['applied confirmed'], `torn after ${bytes} bytes`);
     await cluster.stopAll();
   }
+});
+
+t.test('power cut: the first read of a single node covers what it had confirmed', async (t) => {
+  const cluster = await TestCluster.led(1);
+  await cluster.clock.advance(300);
+  t.match(await cluster.propose(1, 'confirmed'), { kind: 'applied' });
+  cluster.crash(1);
+  const { engine, events } = await cluster.start(1);
+  cluster.syncMs = () => 10;
+  t.same(await cluster.finish(engine.barrier().then(() => [...events])), ['applied confirmed']);
+  await cluster.stopAll();
 });
