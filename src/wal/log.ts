@@ -180,10 +180,12 @@ class DiskLog implements LogStore {
     this.#removeBelow(batch.position.segment, keep ? start.index : null);
   }
 
-  /** Writes start and entries in one batch, so that acknowledged entries are never partly lost. */
+  /** Writes start and entries as one atomic batch, so that acknowledged entries are never partly lost. */
   async writeSalvaged({ start, entries }: RecoveredLog): Promise<void> {
     if (start === null) return;
-    await Promise.all([this.restart(start, false), this.append({ hardState: null, entries })]);
+    const writes = [this.restart(start, false), this.append({ hardState: null, entries })];
+    for (const batch of this.#batches) batch.isAtomic = true;
+    await Promise.all(writes);
     this.#recovered = { ...this.#recovered, entries };
   }
 
@@ -318,9 +320,12 @@ class DiskLog implements LogStore {
       this.#sealPresent = false;
     }
     const { segment, offset } = batch.position;
-    const writer = await this.#openWriter(segment, offset);
-    await writer.append(batch.content, offset, batch.mayBlock);
-    if (offset === 0) await this.#disk.syncDirectory(this.#directory);
+    if (batch.isAtomic) await this.#disk.replace(`${this.#directory}/${segmentName(segment)}`, batch.content);
+    else {
+      const writer = await this.#openWriter(segment, offset);
+      await writer.append(batch.content, offset, batch.mayBlock);
+      if (offset === 0) await this.#disk.syncDirectory(this.#directory);
+    }
     const info = this.#segments.find(({ number }) => number === segment);
     if (info !== undefined) info.bytes = offset + batch.length;
   }

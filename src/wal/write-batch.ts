@@ -40,6 +40,8 @@ export class WriteBatch {
   closed = false;
   /** See `DiskFile.write`. */
   mayBlock = false;
+  /** Written whole or not at all. Only for the first batch of a segment. */
+  isAtomic = false;
   #bytes: Uint8Array;
   #view: DataView;
   #length = 0;

@@ -61,3 +61,26 @@ t.test('applied: a state whose last entry has another term does not repair the l
   await t.rejects(openCovered(disk, start(10, 2)), LogDamage);
   await (await openCovered(disk, start(10))).close();
 });
+
+t.test('applied: after a crash during the repair, the log has all its entries or is refused', async (t) => {
+  const disk = new MemoryDisk();
+  const log = await openSmall(disk, 900);
+  await log.restart(FOUNDING, false);
+  for (let i = 1; i <= 13; i++) await log.append({ hardState: hardState(1, 1, i - 1), entries: [entry(i)] });
+  await log.seal();
+  await disk.remove(disk.files().find((path) => path !== SEAL) ?? '');
+  const open = (at: MemoryDisk) =>
+    openLog({ disk: at, directory: 'wal', applied: start(11), segmentBytes: 900 });
+  const images: MemoryDisk[] = [];
+  disk.before = async () => {
+    for (let bytes = 0; bytes < 400; bytes += 20) images.push(disk.image({ kind: 'first-bytes', bytes }));
+  };
+  await (await open(disk)).close();
+  const outcomes = images.map((image) =>
+    open(image).then(
+      ({ recovered }) => recovered.entries.at(-1)?.index,
+      ({ code }) => code,
+    ),
+  );
+  t.strictSame([...new Set(await Promise.all(outcomes))], [13, 'DATA_DAMAGED']);
+});
