@@ -24,7 +24,7 @@ const program: Program = {
     { name: 'seed', value: 'S', help: 'the first seed (default 1)' },
     { name: 'runs', value: 'N', help: 'how many seeds (default 100)' },
     { name: 'seconds', value: 'V', help: 'virtual seconds of each run with faults (default 100)' },
-    { name: 'nodes', value: '3|5', help: 'nodes of the cluster (default: the seed decides)' },
+    { name: 'nodes', value: '1|3|5', help: 'nodes of the cluster (default: 3 or 5, by the seed)' },
     { name: 'profile', value: 'NAME', help: `${profileNames.join(', ')} (default everything)` },
     { name: 'trace', value: 'FILE', help: 'with one run: writes a readable trace' },
     {
@@ -63,8 +63,8 @@ interface Wanted {
 }
 
 function read(args: Arguments): Wanted {
-  const nodes = args.integer('nodes', 3, 5) ?? null;
-  if (nodes === 4) throw new CodedError('USAGE', '--nodes must be 3 or 5');
+  const nodes = args.integer('nodes', 1, 5) ?? null;
+  if (nodes === 2 || nodes === 4) throw new CodedError('USAGE', '--nodes must be 1, 3 or 5');
   const profile = args.text('profile') ?? null;
   if (profile !== null && !isProfile(profile)) {
     throw new CodedError('USAGE', `there is no profile "${profile}"; there are: ${profileNames.join(', ')}`);

@@ -74,6 +74,18 @@ const BEGIN_MS = 3_000;
 /** No fault begins in this time before the end, so that its effects can show. */
 const LAST_FAULT_MS = 4_000;
 
+/** Faults between two nodes, and those that destroy the only copy of a single node. */
+const needOtherNodes: ReadonlySet<FaultKind> = new Set([
+  'cut',
+  'silence',
+  'reset',
+  'flip',
+  'hole',
+  'rot',
+  'wipe',
+  'retire',
+]);
+
 export function makePlan({ seed, seconds, profile, nodes }: PlanOptions): Plan {
   const random = seededRandom(seed * 2 + 1);
   const endMs = Math.max(BEGIN_MS + LAST_FAULT_MS, seconds * 1_000);
@@ -107,7 +119,7 @@ function planFaults({ profile, endMs, nodes }: Chosen, random: Random): readonly
   const { faults, pick, everyMs } = profiles[profile];
   const kinds: FaultKind[] = [];
   for (const [kind, weight] of entriesOf(faults)) {
-    if (random.fraction() >= pick) continue;
+    if (random.fraction() >= pick || (nodes === 1 && needOtherNodes.has(kind))) continue;
     for (let i = 0; i < weight; i++) kinds.push(kind);
   }
   if (kinds.length === 0) return [];
@@ -128,7 +140,7 @@ function entriesOf(faults: Readonly<Partial<Record<FaultKind, number>>>): [Fault
 
 function makeFault(kind: FaultKind, nodes: number, random: Random): Fault {
   const node = 1 + random.below(nodes);
-  const other = 1 + ((node + random.below(nodes - 1)) % nodes);
+  const other = 1 + ((node + random.below(Math.max(1, nodes - 1))) % nodes);
   const forMs = 200 + random.below(random.below(3) === 0 ? 12_000 : 2_500);
   switch (kind) {
     case 'kill':

@@ -290,6 +290,8 @@ export class Run {
     for (const { node } of machines) {
       const status = this.cluster.node(node)?.engine?.status();
       if (status === undefined || status.appliedIndex !== commit || status.leader === null) return false;
+      // A node notices free space with its next check.
+      if (status.alarms.some((alarm) => alarm.startsWith('disk: too little room'))) return false;
     }
     return this.#operator.isComplete && this.actors.every((actor) => actor.pending === 0);
   }

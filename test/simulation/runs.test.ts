@@ -32,6 +32,12 @@ t.test('simulation: every profile injects its faults without a violation', async
   }
 });
 
+t.test('simulation: a single node keeps the same promises', async (t) => {
+  const report = await simulateSeed({ ...plain, nodes: 1, seed: 1, seconds: 60, profile: 'stalls' });
+  t.same(report.findings, []);
+  t.ok((report.happened.get('node starts') ?? 0) > 1);
+});
+
 t.test(
   'simulation: an entry that is applied during the last downloads is no difference of states',
   async (t) => {
