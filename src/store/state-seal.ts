@@ -90,10 +90,22 @@ export async function writeSeal(disk: Disk, directory: string, known: TableSums)
   for (const name of names) {
     if (IGNORED.test(name)) continue;
     const unchanged = Number.parseInt(name, 10) < firstNew ? known.get(name) : undefined;
+    if (unchanged === undefined) await syncFile(disk, `${directory}/${name}`);
     const sum = unchanged ?? (await checksumFile(disk, `${directory}/${name}`));
     if (sum !== null) sums.set(name, sum);
   }
+  await disk.syncDirectory(directory);
   await writeSums(disk, `${directory}/${SEAL}`, sums);
+}
+
+/** `level` does not sync the table of a compaction that closing interrupts. After a power cut, it would differ from the seal. */
+async function syncFile(disk: Disk, path: string): Promise<void> {
+  const file = await disk.open(path);
+  try {
+    await file.sync();
+  } finally {
+    await file.close();
+  }
 }
 
 async function writeSums(disk: Disk, path: string, sums: TableSums): Promise<void> {

@@ -2,6 +2,7 @@ import t, { type Test } from 'tap';
 import { openDatabase, openLevelOnDisk } from '../../src/store/database.ts';
 import { confirmOpened, verifySeal, writeSeal } from '../../src/store/state-seal.ts';
 import { nodeDisk } from '../../src/wal/node-disk.ts';
+import { MemoryDisk } from '../harness/memory-disk.ts';
 
 function createState(t: Test) {
   const root = t.testdir();
@@ -54,4 +55,13 @@ t.test('seal: a missing table is damage, also an old one', async (t) => {
   for (let runs = 0; runs < 2; runs++) await run();
   await disk.remove(firstTable);
   await t.rejects(verifySeal(disk, 'state', 0), /000005\.ldb is missing/);
+});
+
+t.test('seal: an unfinished table that was never synced is no damage after a power cut', async (t) => {
+  const disk = new MemoryDisk();
+  await disk.makeDirectory('state');
+  const table = await disk.open(firstTable);
+  await table.write(Buffer.from('left by an interrupted compaction'), 0);
+  await writeSeal(disk, 'state', new Map());
+  t.equal((await verifySeal(disk.crash({ kind: 'synced-only' }), 'state')).size, 1);
 });
