@@ -144,11 +144,14 @@ export class IndexFile {
   #prepared(): SqliteDatabase {
     const database = new sqlite.Database(this.#path);
     try {
-      // The rollback journal keeps the file intact if the process is killed. Cache: 8 MiB.
+      // A rollback journal would never be played back after a crash: this package reports its own lock as that of another writer.
       database.exec(
-        'pragma locking_mode = exclusive; pragma journal_mode = truncate; pragma synchronous = normal',
+        'pragma locking_mode = exclusive; pragma journal_mode = wal; pragma synchronous = normal',
       );
-      database.exec('pragma cache_size = -8192; pragma cell_size_check = on');
+      // Both sizes are 8 MiB.
+      database.exec(
+        'pragma cache_size = -8192; pragma journal_size_limit = 8388608; pragma cell_size_check = on',
+      );
       const version = Number(database.get('pragma user_version')?.user_version ?? 0);
       if (version === format) return database;
       if (version !== 0) throw new Error(`format ${version}`);
@@ -176,7 +179,8 @@ export class IndexFile {
   }
 
   #wipe(): void {
-    for (const end of ['', '-journal', '.lock']) rmSync(this.#path + end, { recursive: true, force: true });
+    for (const end of ['', '-journal', '-wal', '.lock'])
+      rmSync(this.#path + end, { recursive: true, force: true });
   }
 
   #number(conversation: string): number {

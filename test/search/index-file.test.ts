@@ -211,6 +211,7 @@ t.test('index: replaces a file of another version by an empty index', async (t) 
   opened.write({ ...none, progressById: [['g:1', { first: 1, sequence: 6, revision: 0 }]] });
   opened.close();
   const database = new sqlite.Database(path);
+  database.exec('pragma locking_mode = exclusive');
   const version = Number(database.get('pragma user_version')?.user_version);
   database.exec(`pragma user_version = ${version - 1}`);
   database.close();

@@ -104,6 +104,7 @@ t.test('partitions: an older one is merged while newer messages arrive, also aft
   t.same(['old', 'edited', 'new'].map(count), [619, 81, 101]);
   index.close();
   const database = new sqlite.Database(path);
+  database.exec('pragma locking_mode = exclusive');
   const { table } = partitionOf(0);
   t.same(database.get(`select count(distinct segid) <= 2 as isMerged from ${table}_idx`), { isMerged: 1 });
   database.exec(`insert into ${table}(${table}) values ('integrity-check')`);
@@ -117,6 +118,7 @@ t.test('partitions: an index that lacks a table is replaced', async (t) => {
   first.write({ ...none, documents: [document(1, 'word', ['g1'])], progressById });
   first.close();
   const database = new sqlite.Database(path);
+  database.exec('pragma locking_mode = exclusive');
   database.exec(`drop table ${partitionOf(1).table}`);
   database.close();
   const index = new IndexFile(path);
