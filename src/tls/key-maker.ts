@@ -4,6 +4,7 @@ import { chmod, mkdir, open, readFile, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '../base/errors.ts';
 import { isLoopback } from '../base/loopback.ts';
+import { syncParent } from '../base/sync-parent.ts';
 import {
   type Issuer,
   keyIdentifierOf,
@@ -202,4 +203,5 @@ async function write(directory: string, { name, text, mode }: File): Promise<voi
     await file.close();
   }
   await rename(temporary, join(directory, name));
+  await syncParent(temporary);
 }

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { chmod, chown, lstat, mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
+import { syncParent } from '../../base/sync-parent.ts';
 
 export interface Access {
   readonly uid: number;
@@ -58,6 +59,7 @@ export class Changes {
       await file.chmod(access.mode);
       await file.sync();
       await rename(temporary, path);
+      await syncParent(path);
     } catch (error) {
       await rm(temporary, { force: true });
       throw error;

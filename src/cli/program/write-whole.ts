@@ -1,5 +1,6 @@
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { CodedError } from '../../base/errors.ts';
+import { syncParent } from '../../base/sync-parent.ts';
 
 const localErrors: ReadonlySet<string> = new Set([
   'EACCES',
@@ -32,6 +33,7 @@ export async function writeWhole(
       await handle.close();
     }
     await rename(part, file);
+    await syncParent(file);
   } catch (error) {
     await rm(part, { force: true });
     const code = error instanceof Error && 'code' in error ? String(error.code) : '';

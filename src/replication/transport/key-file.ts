@@ -6,6 +6,7 @@ import { generateKeySync } from 'node:crypto';
 import { link, mkdtemp, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
+import { syncParent } from '../../base/sync-parent.ts';
 import { hexSecret } from '../../base/text-decoding.ts';
 
 export const keyBytes = 32;
@@ -21,6 +22,7 @@ export async function createKeyFile(path: string, what: string): Promise<void> {
     } finally {
       await rm(directory, { recursive: true });
     }
+    await syncParent(path);
   } catch (error) {
     if (codeOf(error) === 'EEXIST') return;
     throw new CodedError('KEY_MISSING', `${what} ${path} cannot be made: ${codeOf(error)}`, {

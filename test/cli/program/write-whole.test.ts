@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { existsSync, fstatSync } from 'node:fs';
+import { open, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 import { writeWhole } from '../../../src/cli/program/write-whole.ts';
@@ -48,5 +48,24 @@ t.test(
       files.map(() => true),
     );
     t.same(await readdir(directory), []);
+  },
+);
+
+t.test(
+  'atomic write: syncs the content before the file has its name, and the directory afterwards',
+  async (t) => {
+    const directory = t.testdir({});
+    const file = join(directory, 'new');
+    const handle = await open(directory);
+    await handle.close();
+    const syncs: unknown[] = [];
+    t.capture(Object.getPrototypeOf(handle), 'sync', function (this: typeof handle) {
+      syncs.push({ isDirectory: fstatSync(this.fd).isDirectory(), isNamed: existsSync(file) });
+    });
+    await writeWhole(file, content());
+    t.same(syncs, [
+      { isDirectory: false, isNamed: false },
+      { isDirectory: true, isNamed: true },
+    ]);
   },
 );
