@@ -288,10 +288,22 @@ export class Injector {
     return true;
   }
 
+  /** Another node has a changed bit in its state, and the rest lag behind. */
+  #isLastIntactCopy(id: number): boolean {
+    const { cluster } = this.#options;
+    const damaged = cluster.nodeWithDamagedState;
+    if (damaged === null || damaged === id) return false;
+    const appliedOn = (node: number): number => cluster.node(node)?.engine?.status().appliedIndex ?? 0;
+    return cluster.machines.every(
+      ({ node }) => node === id || node === damaged || appliedOn(node) < appliedOn(id),
+    );
+  }
+
   #damageStoppedNode(fault: Extract<Fault, { kind: 'flip' | 'hole' | 'wipe' }>): boolean {
     const { cluster, operator } = this.#options;
     const { node, kind, forMs } = fault;
-    if (cluster.node(node)?.engine == null || !operator.claim(node)) return false;
+    if (cluster.node(node)?.engine == null || this.#isLastIntactCopy(node) || !operator.claim(node))
+      return false;
     const damage = (): void => {
       const { disk } = cluster.machine(node);
       if (kind === 'wipe') {
