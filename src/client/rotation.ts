@@ -7,7 +7,7 @@ export class Rotation {
   readonly #random: Random;
   #notBeforeMs = 0;
   #inRow = 0;
-  /** This client's place in a crowd, from 1 to 2. */
+  /** A random factor from 1 to 2, so that a crowd does not leave at once. */
   #spread: number | null = null;
 
   constructor(random: Random) {

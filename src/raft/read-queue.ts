@@ -39,6 +39,7 @@ export class ReadQueue {
     const contextKey = keyOf(context);
     if (this.#contextKeys.has(contextKey)) return this.#newest;
     if (this.#reads.size >= MAX_PENDING_READS) return null;
+    // A byte for each decimal digit.
     this.#newest = Uint8Array.from(String(++this.#tickets), Number);
     this.#reads.set(keyOf(this.#newest), { request, index, contextKey, acks: new Set() });
     this.#contextKeys.add(contextKey);

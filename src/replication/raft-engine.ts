@@ -109,7 +109,8 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
 
   propose(command: Uint8Array, format = 1): Promise<Outcome<Result>> {
     // The format never decreases: the leader that appends the command has reached it, too.
-    if (format > (this.#replica?.directory.format ?? 1) || this.parts.stall.isStalled) {
+    const isTooNew = format > (this.#replica?.directory.format ?? 1);
+    if (isTooNew || this.parts.stall.isStalled) {
       return Promise.resolve({ kind: 'refused', code: 'UNAVAILABLE' });
     }
     // While a proposal waits, the node is active, and the messages about it keep it so.

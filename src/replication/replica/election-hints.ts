@@ -90,7 +90,7 @@ export class ElectionHints {
 
   /**
    * To be called before the core gets a message. A member that returns with the term of a failed candidacy deposes the leader, and nobody
-   * has won that term. So the leader campaigns again at once, and its followers do not wait for their timeouts.
+   * has won that term. So the leader campaigns again, and neither it nor its followers wait for their timeouts.
    */
   checkDeposed({ type, from, term }: Message): void {
     if (type !== 'MsgAppResp' && type !== 'MsgPreVote') return;

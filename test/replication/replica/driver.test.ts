@@ -110,3 +110,18 @@ t.test('driver: stop waits for a running compaction of the log and includes its 
   await stopping;
   t.strictSame([driver.kept().start.index, driver.kept().entries.length], [3, 2]);
 });
+
+t.test('driver: the answers that wait for a hanging disk are bounded, and no entry is dropped', async (t) => {
+  const log = new HeldLog();
+  const appends = t.capture(log, 'append', () => new Promise<void>(() => undefined));
+  const driver = driverOn(log, 5);
+  const receive = (index: number): void => {
+    const entries = [{ index, term: 1, type: 'normal', data: new Uint8Array(0) }] as const;
+    driver.step(makeMessage('MsgApp', 11, 12, 1, { index: index - 1, logTerm: 1, entries }));
+    driver.drain();
+  };
+  for (let probes = 0; probes < 5_000; probes++) receive(6);
+  t.equal(appends().length, 4_096);
+  receive(7);
+  t.match(appends.args(), [[{ entries: [{ index: 7 }] }]]);
+});
