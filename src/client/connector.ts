@@ -258,9 +258,15 @@ export class Connector {
   }
 
   #leaderChanged(link: Link, leader: number | null): void {
+    const wasRotating = this.#rotation.hasBegun(link);
     link.setLeader(leader);
     if (link !== this.#active) return;
     this.#pool.setLeader(leader);
+    if (wasRotating && leader !== null) {
+      // This node serves again, so an idle client need not leave it. The attempt has used up the standby connection.
+      if (!this.#host.hasRequests() && !this.#needsConnection()) this.#candidate.take()?.close();
+      this.#standby.plan();
+    }
     if (leader !== null) this.#rotation.leaderElected();
     else this.#host.wake(this.#clock.monotonicMs() + timings.leaderlessMs);
     this.#host.status(leader === null ? { kind: 'electing' } : { kind: 'leader', leader });

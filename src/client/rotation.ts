@@ -20,7 +20,8 @@ export class Rotation {
   }
 
   /** When to leave a node that knows no leader; null if it knows one. An idle client leaves too: the other nodes may have new messages. */
-  dueMs({ leaderlessSinceMs, slackMs }: Link, hasRequests: boolean): number | null {
+  dueMs(link: Link, hasRequests: boolean): number | null {
+    const { leaderlessSinceMs, slackMs } = link;
     if (leaderlessSinceMs === null) return null;
     if (hasRequests) {
       const waitMs = timings.leaderlessMs + slackMs * timings.busySlackShare;
@@ -29,8 +30,13 @@ export class Rotation {
     this.#spread ??= slackMs > 0 ? 1 + this.#random.fraction() : null;
     const spreadMs = slackMs * (this.#spread ?? 0);
     // The first attempt has the standby connection. Later ones cost a handshake, also when no node has a leader.
-    if (this.#notBeforeMs > leaderlessSinceMs) return this.#notBeforeMs + spreadMs * timings.queueSlackFactor;
+    if (this.hasBegun(link)) return this.#notBeforeMs + spreadMs * timings.queueSlackFactor;
     return leaderlessSinceMs + timings.idleLeaderlessMs + spreadMs / 2;
+  }
+
+  /** Whether another node was tried since this one lost its leader. */
+  hasBegun({ leaderlessSinceMs }: Link): boolean {
+    return leaderlessSinceMs !== null && this.#notBeforeMs > leaderlessSinceMs;
   }
 
   /** False: too soon after the last one. */

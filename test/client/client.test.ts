@@ -733,6 +733,13 @@ t.test('client: without any leader, an idle client keeps its node and seldom ask
     await clock.advance(60_000);
     t.equal(client.node, 1);
     t.ok(cluster.dialled.length - before <= most, `${cluster.dialled.length - before} connections`);
+    cluster.setLeader(1);
+    await clock.advance(100_000);
+    t.same(
+      [cluster.connected('greeted'), cluster.connected('silent').length],
+      [[1], 1],
+      'it stays, with a standby',
+    );
   }
 });
 
