@@ -133,7 +133,7 @@ export class Client extends ClientRequests {
         return;
       }
       this.#keeper.requested(request);
-      if (isLogin(request)) this.#inbox.deliveryBegins();
+      if (isLogin(request) && this.user === null) this.#inbox.deliveryBegins();
       // The node must learn the cursors before the session ends.
       if (request.op === 'logout' || request.op === 'delete') this.#acknowledger.flush();
       this.#queue.add(

@@ -41,7 +41,10 @@ export class Inbox {
   #current: QueuedEvent | null = null;
   /** The handler failed at the last message. */
   #hasFailed = false;
+  /** An event was dropped. So are all later ones of this connection: the cursor must not pass it. */
   #hasOverflowed = false;
+  /** `onDrained` was called for this overflow. */
+  #awaitsRestart = false;
   /** Conversation → highest sequence received. */
   #seen = new Map<string, number>();
   /** Conversation → highest revision received. */
@@ -101,19 +104,19 @@ export class Inbox {
     this.#queue = [];
     this.#current = null;
     this.#hasFailed = false;
-    this.#hasOverflowed = false;
     this.#seen.clear();
     this.#seenRevisions.clear();
     this.#received = after;
     this.#startIndex = after;
     this.#handled = 0;
-    this.#hasReceivedPending = false;
+    this.deliveryBegins();
   }
 
   /** A connection begins to deliver, and will report when it has sent everything that was pending. */
   deliveryBegins(): void {
     this.#hasReceivedPending = false;
     this.#hasOverflowed = false;
+    this.#awaitsRestart = false;
   }
 
   /** The next message of the conversation may have any sequence. */
@@ -190,8 +193,8 @@ export class Inbox {
       if (!this.#deliver(event)) return;
     }
     this.#options.onHandled();
-    if (!this.#hasOverflowed || this.#queue.length > 0) return;
-    this.#hasOverflowed = false;
+    if (!this.#hasOverflowed || this.#awaitsRestart || this.#queue.length > 0) return;
+    this.#awaitsRestart = true;
     this.#options.onDrained();
   }
 

@@ -1,9 +1,10 @@
-/** Message handlers that throw or are replaced, and loops over messages that end early. */
+/** Message handlers that throw, are slow or are replaced, and loops over messages that end early. */
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
 import { Client } from '../../src/client/client.ts';
+import { maxQueuedEvents } from '../../src/client/inbox.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
 import { countingSecrets, FakeCluster } from './fake-cluster.ts';
 
@@ -111,4 +112,33 @@ t.test('client: send() passes on the option replyTo and ignores receipt', async 
   const { request } = cluster.heard.at(-1) ?? {};
   t.match(request, { op: 'send', replyTo: 1 });
   t.notOk(Object.hasOwn(request ?? {}, 'receipt'), 'the option has no effect and is not sent');
+});
+
+for (const senders of [['bob'], ['bob', 'cy', 'di']]) {
+  t.test(`client: a handler that is far behind misses nothing while ${senders} go on writing`, async (t) => {
+    const { clock, cluster, client } = await loggedIn();
+    const got: number[] = [];
+    client.onMessage(async ({ index }) => {
+      if (got.push(index) % 100 === 0) await new Promise<void>((resolve) => clock.after(1, resolve));
+    });
+    for (let count = 0; count < 2 * maxQueuedEvents; count++) cluster.post('bob', 'ann', 'burst');
+    for (let ms = 0; ms < 50; ms++) {
+      for (const sender of senders) cluster.post(sender, 'ann', 'steady');
+      await clock.advance(1);
+    }
+    await clock.advance(500);
+    t.equal(got.join(), cluster.messages.map(({ index }) => index).join());
+  });
+}
+
+t.test('client: a needless login does not skip the messages that the queue had no room for', async (t) => {
+  const { clock, cluster, client } = await loggedIn();
+  for (let count = 0; count < maxQueuedEvents; count++) cluster.post('bob', 'ann', 'burst');
+  await clock.advance(10);
+  void client.login('ann', 'pw');
+  await clock.advance(10);
+  let got = 0;
+  client.onMessage(() => void got++);
+  await clock.advance(500);
+  t.equal(got, cluster.messages.length);
 });

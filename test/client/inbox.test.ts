@@ -101,7 +101,10 @@ t.test(
     t.equal(box.received, maxQueuedEvents, 'delivery continues after the last queued message');
     box.setHandler(() => undefined);
     t.equal(drains(), 1);
-    t.same(heard, []);
+    box.receiveAmendment(amended(2, maxQueuedEvents + 3));
+    box.caughtUpTo(maxQueuedEvents + 4);
+    t.same([heard, box.cursor, box.caughtUp], [[], maxQueuedEvents, false], 'the old connection is ignored');
+    box.deliveryBegins();
     box.receiveAmendment(amended(1, maxQueuedEvents + 2));
     t.same(heard, ['r1'], 'it was not recorded as received before');
     t.end();
