@@ -74,6 +74,7 @@ export class Client extends ClientRequests {
       delay,
       giveUpMs: options.giveUpMs ?? Number.POSITIVE_INFINITY,
       readGiveUpMs: options.readGiveUpMs ?? limits.operationMs,
+      keepsOrder: options.keepsOrder === true,
       extendsReads: options.readGiveUpMs === undefined,
     });
     this.#inbox = new Inbox({

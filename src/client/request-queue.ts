@@ -52,6 +52,7 @@ export interface QueueOptions {
   readonly readGiveUpMs: number;
   /** A read is not given up while its answer may be on its way. */
   readonly extendsReads?: boolean;
+  readonly keepsOrder?: boolean;
 }
 
 /** `unserved`: another node may answer. `busy`: will be repeated on this node. `expired`: the caller must call `loseSession`. */
@@ -341,7 +342,8 @@ export class RequestQueue {
     if (sent >= limits.inFlightPerSession) return false;
     if (pending.alone) return sent === 0;
     if (sent === 1 && this.#firstChange()?.alone === true) return false;
-    return !pending.numbered || this.#nextNumber - this.#low() < limits.inFlightPerSession;
+    const window = this.#options.keepsOrder === true ? 1 : limits.inFlightPerSession;
+    return !pending.numbered || this.#nextNumber - this.#low() < window;
   }
 
   #firstChange(): Pending | undefined {

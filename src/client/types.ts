@@ -34,6 +34,8 @@ export interface ClientOptions {
   readonly giveUpMs?: number;
   /** A read without an answer is rejected as `UNAVAILABLE` after this time. Default: `limits.operationMs`, and longer on a slow network. */
   readonly readGiveUpMs?: number;
+  /** Sends a change only when the earlier ones are answered. Otherwise a change that has to be repeated can take effect after later ones. */
+  readonly keepsOrder?: boolean;
   readonly onStatus?: StatusListener;
   /** Program and version, shown in the nodes' logs. */
   readonly name?: string;

@@ -75,6 +75,7 @@ export class ChatSession {
       ...ports,
       ...(session === null ? {} : { session: { id: session.id, secret: session.secret } }),
       name: 'conclave web',
+      keepsOrder: true,
       onStatus: (status) => this.#statusChanged(status),
     });
     this.client = client;

@@ -110,15 +110,37 @@ function outboxStates(app: App): string[] {
   return app.store.state.outbox.map(({ state }) => state.kind);
 }
 
+t.test('app: messages written during an outage keep their order, whenever it ends', async (t) => {
+  const texts = ['one', 'two', 'three', 'four'];
+  for (const restMs of [0, 1_500, 3_000, 6_500]) {
+    const browser = new Browser();
+    const { cluster, clock } = browser;
+    const app = await browser.loggedIn();
+    cluster.setLeader(null);
+    for (const text of texts) {
+      app.sendText({ to: 'bob' }, text);
+      await clock.advance(1_200);
+    }
+    await clock.advance(restMs);
+    cluster.setLeader(1);
+    await clock.advance(2_000);
+    t.same(
+      cluster.messages.map(({ text }) => text),
+      texts,
+    );
+  }
+});
+
 t.test('app: messages in flight during a reload of the page are sent once, in order', async (t) => {
   const browser = new Browser();
   const app = await browser.loggedIn();
   t.equal(app.store.state.phase, 'chat');
-  browser.cluster.losesReplies = 2;
+  browser.cluster.losesReplies = 1;
   app.sendText({ to: 'bob' }, 'one');
   app.sendText({ to: 'bob' }, 'two');
   await browser.clock.advance(3);
-  t.equal(browser.cluster.messages.length, 2, 'executed, but the page received no replies');
+  t.equal(browser.cluster.messages.length, 1, 'executed, but the page received no reply');
+  t.same(outboxStates(app), ['sent', 'waiting']);
   browser.unload();
 
   const again = browser.load();
