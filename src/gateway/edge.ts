@@ -23,7 +23,6 @@ import type { NativeEvent, NodeAddress } from '../protocol/native.ts';
 import { encodeNative } from '../protocol/native-codec.ts';
 import type { Engine, PeerBus } from '../replication/ports/engine.ts';
 import type { StateStore } from '../store/state-store.ts';
-import { ClusterClock } from './cluster-clock.ts';
 import { AddressLimits, type Admission } from './connections/address-limits.ts';
 import { Counters } from './connections/counters.ts';
 import { SharedAddresses } from './connections/shared-addresses.ts';
@@ -120,7 +119,7 @@ export class Edge {
       watchers,
     };
     this.uploads = new Uploads({ engine, view, files: options.files, quota: config.files });
-    const clusterClock = new ClusterClock(clock, view);
+    const clusterClock = { nowMs: () => Math.max(engine.clusterMs(), view.clusterMs) };
     const policy = policyOf(config);
     this.#sharedAddresses = new SharedAddresses(options.node, clock, presence);
     this.service = new Service({
@@ -155,7 +154,6 @@ export class Edge {
     this.#shared = this.#sharedBySessions();
     this.#unsubscribe = [
       engine.onApplied((applied) => {
-        clusterClock.observe();
         if (this.isCrowded) recent.add(applied.events);
         hub.publish(applied);
         options.search?.applied(applied.events);

@@ -123,6 +123,10 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     return this.parts.reads.barrier(patienceMs);
   }
 
+  clusterMs(): number {
+    return this.#replica?.clusterMs ?? 0;
+  }
+
   status(): EngineStatus {
     const { cluster, transport } = this.#options;
     return engineStatus({

@@ -172,6 +172,10 @@ export class FakeEngine implements Engine<Result, ChatEvent> {
     for (const listener of this.#leader) listener(leader);
   }
 
+  clusterMs(): number {
+    return this.#cluster.log.length + this.#cluster.aheadMs;
+  }
+
   status(): EngineStatus {
     return {
       id: this.node,

@@ -421,6 +421,24 @@ t.test('scenario 15: replay after a restart does not apply twice', async (t) => 
   }
 });
 
+t.test('time: a node that restarts in an idle cluster has its time again with the next entry', async (t) => {
+  const cluster = await TestCluster.led(3);
+  const [follower = cluster.led] = cluster.followers;
+  await cluster.propose(cluster.led.id, 'one');
+  await cluster.clock.advance(10_000);
+  await cluster.stop(follower.id);
+  const { engine } = await cluster.start(follower.id);
+  const lagMs = (): number => cluster.led.engine.clusterMs() - engine.clusterMs();
+  t.ok(lagMs() > 9_000, `${lagMs()} ms behind`);
+  await cluster.propose(follower.id, 'two');
+  await cluster.clock.advance(5_000);
+  t.ok(Math.abs(lagMs()) < 100, `${lagMs()} ms behind`);
+  const expectedMs = cluster.led.engine.clusterMs();
+  await cluster.propose(cluster.led.id, 'three');
+  t.equal(cluster.led.machine.times.at(-1)?.clusterMs, expectedMs);
+  await cluster.stopAll();
+});
+
 t.test(
   'time: timestamps follow jumps of the wall clock, and cluster time never runs backwards',
   async (t) => {

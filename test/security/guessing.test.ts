@@ -7,7 +7,6 @@ import { silentLogger } from '../../src/base/logger.ts';
 import { systemClock } from '../../src/base/system-clock.ts';
 import { backOffMs } from '../../src/chat/accounts/attempts.ts';
 import { encodeProposal } from '../../src/chat/commands/proposal-codec.ts';
-import { ClusterClock } from '../../src/gateway/cluster-clock.ts';
 import { AddressLimits, addressesKept, networkOf } from '../../src/gateway/connections/address-limits.ts';
 import { GuessLimiter } from '../../src/gateway/requests/guess-limiter.ts';
 import { ChildHasher } from '../../src/gateway/secrets/hasher.ts';
@@ -30,7 +29,7 @@ function guardOf(engine: FakeEngine, clock: Clock): GuessLimiter {
   return new GuessLimiter({
     view: engine.machine,
     clock,
-    clusterClock: new ClusterClock(clock, engine.machine),
+    clusterClock: { nowMs: () => engine.clusterMs() },
     proposeOwn: (command) => engine.propose(encodeProposal({ numbering: null, actor: null, command })),
     counters: { attemptsLimited: 0 },
     isOn: true,
@@ -98,6 +97,21 @@ t.test('guessing: failures are counted across all nodes, until the back-off ends
   await until(() => one.engine.machine.attempt('a:1') === undefined);
 });
 
+t.test('guessing: a block ends in an idle cluster whose time has run ahead of this node', async (t) => {
+  const { cluster, one, login, stop } = await world();
+  t.teardown(stop);
+  (await NativeClient.join(one.httpPort, 'ann')).close();
+  // As if the node had restarted an hour after the last entry.
+  cluster.aheadMs += 3_600_000;
+  const attempts = [{ key: 'a:1', failures: limits.failuresPerWindow, cleared: false }] as const;
+  await one.engine.propose(
+    encodeProposal({ numbering: null, actor: null, command: { kind: 'note-attempts', attempts } }),
+  );
+  t.match(await login(one, 'ann', 'pw'), { code: 'RATE_LIMITED' });
+  cluster.aheadMs += limits.backOffMs;
+  t.match(await login(one, 'ann', 'pw'), { ok: true });
+});
+
 t.test('guessing: an attempt is allowed again after the announced time', async (t) => {
   const cluster = new FakeCluster();
   const engine = cluster.node(1);
@@ -110,7 +124,7 @@ t.test('guessing: an attempt is allowed again after the announced time', async (
   // Failures are replicated within a second, without further requests.
   await clock.advance(1_000);
   await until(() => (engine.machine.attempt('a:7')?.untilMs ?? 0) > 0);
-  await clock.advance((waitMs ?? 0) - 1_000);
+  cluster.aheadMs += (waitMs ?? 0) - 1_000;
   t.same(await guard.run('a:7', async () => true), { kind: 'right' });
 });
 

@@ -13,6 +13,7 @@ export function engineWith(
     status: () => engine.status(),
     onApplied: (listener) => engine.onApplied(listener),
     onReset: (listener) => engine.onReset(listener),
+    clusterMs: () => engine.clusterMs(),
     onStall: (listener) => engine.onStall(listener),
     onLeader: (listener) => engine.onLeader(listener),
     changeMembers: (change, tag) => engine.changeMembers(change, tag),

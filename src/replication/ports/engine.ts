@@ -109,6 +109,8 @@ export interface Engine<Result, Event> {
    */
   barrier(patienceMs?: number): Promise<void>;
   status(): EngineStatus;
+  /** The cluster time that this node would give an entry now. An estimate: only log entries decide what expires. */
+  clusterMs(): number;
   /** Subscribes to events in log order. `listener` must not throw. Returns a function that unsubscribes. */
   onApplied(listener: (applied: AppliedEvents<Event>) => void): () => void;
   /** A snapshot replaced the state: there are no events for entries up to `index`. */

@@ -26,6 +26,14 @@ export class ClockStamps {
     this.#sinceMs = clock.monotonicMs();
   }
 
+  get clusterMs(): number {
+    return this.#clusterMs + this.#elapsedMs;
+  }
+
+  get #elapsedMs(): number {
+    return Math.max(0, Math.floor(this.#clock.monotonicMs() - this.#sinceMs));
+  }
+
   /** Takes over the time of the newest entry. */
   observe({ wallMs, clusterMs }: EntryTime): void {
     this.#wallMs = wallMs;
@@ -52,8 +60,7 @@ export class ClockStamps {
   }
 
   stamp(): EntryTime {
-    const nowMs = this.#clock.monotonicMs();
-    const elapsedMs = Math.max(0, Math.floor(nowMs - this.#sinceMs));
+    const elapsedMs = this.#elapsedMs;
     this.#clusterMs += elapsedMs;
     // Add whole milliseconds only, to keep the fraction for the next stamp.
     this.#sinceMs += elapsedMs;

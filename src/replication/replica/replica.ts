@@ -181,6 +181,10 @@ export class Replica<Result, Event> {
     return this.#applier.mark.index;
   }
 
+  get clusterMs(): number {
+    return this.#stamps.clusterMs;
+  }
+
   get writes(): PendingWrites {
     return this.#driver.writes;
   }
