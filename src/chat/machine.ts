@@ -13,6 +13,7 @@ import { execute } from './execute.ts';
 import { RowLoader } from './row-loader.ts';
 import type { PasswordReset, Tombstone } from './rows/account-rows.ts';
 import { ChangeSet } from './rows/changes.ts';
+import { answerWithoutLogin } from './sessions/exactly-once.ts';
 import { createTables, freezeTables, restoreTables, type TableBounds } from './tables.ts';
 import type { ActionRecord } from './vocabulary/administration-types.ts';
 import type { AmendedMessage, AmendmentHead } from './vocabulary/amendment-types.ts';
@@ -30,6 +31,7 @@ import type {
   DeliveryReceipt,
   ListedAccount,
   NamedAccount,
+  Numbering,
   Result,
   SessionId,
 } from './vocabulary/types.ts';
@@ -235,6 +237,10 @@ export class ChatMachine implements ChatView {
     const session = sessions.byId(id);
     const isOver = session === undefined || session.ended || sessions.isDue(session, this.#clusterMs);
     return isOver ? undefined : session;
+  }
+
+  answerWithoutLogin(numbering: Numbering, fingerprint: number): Result {
+    return answerWithoutLogin(this.#tables.sessions, numbering, fingerprint, this.#clusterMs);
   }
 
   hasKeyedAnswer(account: AccountId, key: string): boolean {

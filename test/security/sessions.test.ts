@@ -165,3 +165,38 @@ t.test(
     t.match(three.engine.machine.session(old.session), { account: /./ }, 'the earlier session continues');
   },
 );
+
+t.test('sessions: repeating the login of an ended session gives no access', async (t) => {
+  const owner = await NativeClient.join(one.httpPort, 'revoked');
+  const stolen = newSession();
+  const login = { op: 'login', user: 'revoked', password: 'pw' };
+  t.match(await (await NativeClient.greet(two.httpPort, stolen)).change(login), { ok: true });
+  t.match(await owner.change({ op: 'change-password', current: 'pw', password: 'new' }), { ok: true });
+  const again = await NativeClient.greet(two.httpPort, stolen);
+  t.match(await again.change(login), { code: 'SESSION_EXPIRED' });
+  t.match(await again.query({ op: 'conversations' }), { code: 'AUTH_REQUIRED' });
+});
+
+t.test('sessions: the scopes of a token hold on a connection that was opened before its login', async (t) => {
+  const owner = await NativeClient.join(one.httpPort, 'scoped');
+  const token = `cvt_${systemSecrets.hex(32)}`;
+  const hash = createHash('sha256').update(token).digest('hex');
+  await owner.change({ op: 'create-token', name: 'bot', hash, scopes: 'send' });
+  const session = newSession();
+  const first = await NativeClient.greet(one.httpPort, session);
+  const second = await NativeClient.greet(two.httpPort, session);
+  const changeOnSecond = (n: number, request: object) => {
+    second.send({ ...request, n, low: 1 });
+    return second.next((frame) => frame.n === n);
+  };
+  const entries = cluster.log.length;
+  t.match(await changeOnSecond(2, { op: 'delete', user: 'scoped' }), { code: 'SESSION_EXPIRED' });
+  t.notOk(
+    cluster.log.slice(entries).some(({ command }) => Buffer.from(command).includes('scoped')),
+    'nothing is proposed that the login could overtake',
+  );
+  t.match(await first.change({ op: 'enter-token', token }), { ok: true });
+  t.match(await changeOnSecond(3, { op: 'send', to: 'scoped', text: 'hi' }), { ok: true });
+  t.match(await changeOnSecond(4, { op: 'create-group', group: 'mine' }), { code: 'SCOPE_MISSING' });
+  t.match(await changeOnSecond(5, { op: 'delete', user: 'scoped' }), { code: 'SCOPE_MISSING' });
+});

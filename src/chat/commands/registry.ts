@@ -149,3 +149,7 @@ export function formOf(command: Command): Form<object> {
 export function formWithTag(tag: number) {
   return byTag.get(tag);
 }
+
+export function needsAccount(command: Command): boolean {
+  return declarationOf(command).by === 'account';
+}

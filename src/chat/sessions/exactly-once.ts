@@ -50,6 +50,20 @@ export function admit(
   return { kind: 'run', session, fingerprint };
 }
 
+/** See `ChatView.answerWithoutLogin`. Changes nothing. */
+export function answerWithoutLogin(
+  sessions: Sessions,
+  numbering: Numbering,
+  fingerprint: number,
+  clusterMs: number,
+): Result {
+  const session = liveSession(sessions, numbering.session, { clusterMs });
+  if (session?.secretHash !== numbering.secretHash) return { ok: false, code: 'SESSION_EXPIRED' };
+  const recorded = session.answers.get(numbering.sequence);
+  if (recorded === undefined) return { ok: false, code: session.ended ? 'SESSION_EXPIRED' : 'AUTH_REQUIRED' };
+  return recorded.fingerprint === fingerprint ? recorded.result : { ok: false, code: 'CONFLICT' };
+}
+
 /** The session of an unnumbered request; null if it has none or the session has ended. */
 export function admitAsked(
   sessions: Sessions,
@@ -87,7 +101,11 @@ function refuse(code: RejectionCode): Admission {
 }
 
 /** Ignores an expired session that is not removed yet. */
-function liveSession(sessions: Sessions, id: SessionId, entry: EntryMetadata): Session | null {
+function liveSession(
+  sessions: Sessions,
+  id: SessionId,
+  entry: Pick<EntryMetadata, 'clusterMs'>,
+): Session | null {
   const session = sessions.byId(id);
   return session === undefined || sessions.isDue(session, entry.clusterMs) ? null : session;
 }

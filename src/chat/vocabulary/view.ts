@@ -20,7 +20,9 @@ import type {
   ListedAccount,
   MembershipData,
   NamedAccount,
+  Numbering,
   RejectionCode,
+  Result,
   SessionId,
 } from './types.ts';
 
@@ -68,6 +70,8 @@ export interface ChatView {
   /** In the same order. Can be read once, over several turns: later entries do not affect it. */
   accounts(): Iterable<Account>;
   session(id: SessionId): SessionView | undefined;
+  /** For a request that needs an account, in a session that has none or has ended: its stored answer, or else a rejection. */
+  answerWithoutLogin(numbering: Numbering, fingerprint: number): Result;
   /** Whether the answer to the account's request with that key is stored. A retry gets it. */
   hasKeyedAnswer(account: AccountId, key: string): boolean;
   conversation(id: ConversationId): ConversationView | undefined;

@@ -7,7 +7,7 @@ import type { TokenReceipt } from '../../chat/vocabulary/token-types.ts';
 import type { AccountReceipt, ConversationId, Receipt } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Success } from '../../protocol/requests.ts';
-import type { ConnectionContext } from '../connections/context.ts';
+import type { ConnectionContext, Identity } from '../connections/context.ts';
 
 export class ReceiptAnswers {
   readonly #view: ChatView;
@@ -23,8 +23,8 @@ export class ReceiptAnswers {
       case 'registered':
         return { op: 'register', user: receipt.name };
       case 'logged-in':
-        context.identity = { account: receipt.account, name: receipt.name };
-        return { op: 'login', user: receipt.name };
+      case 'guest-entered':
+        return this.#logIn(context, { account: receipt.account, name: receipt.name });
       case 'logged-out':
         context.identity = null;
         return { op: 'logout' };
@@ -65,8 +65,16 @@ export class ReceiptAnswers {
       case 'cursors-advanced':
         throw new CodedError('INTERNAL');
       default:
-        return accountSuccess(context, receipt);
+        return accountSuccess(receipt);
     }
+  }
+
+  /** Throws `CodedError` if the session has ended since: it still repeats its receipts, but they must give no access. */
+  #logIn(context: ConnectionContext, identity: Identity): Success {
+    if (context.session !== null && this.#view.session(context.session) === undefined)
+      throw new CodedError('SESSION_EXPIRED');
+    context.identity = identity;
+    return { op: 'login', user: identity.name };
   }
 
   #tokenSuccess(context: ConnectionContext, receipt: TokenReceipt): Success {
@@ -79,8 +87,7 @@ export class ReceiptAnswers {
         const { account, name, token: id } = receipt;
         // A token that was revoked meanwhile has no scopes.
         const token = this.#view.token(id) ?? { id, scopes: [] };
-        context.identity = { account, name, token };
-        return { op: 'login', user: name };
+        return this.#logIn(context, { account, name, token });
       }
       default:
         unreachable(receipt);
@@ -113,11 +120,8 @@ function hookSuccess({ kind, hook: id }: HookReceipt): Success {
   }
 }
 
-function accountSuccess(context: ConnectionContext, receipt: AccountReceipt): Success {
+function accountSuccess(receipt: Exclude<AccountReceipt, { kind: 'guest-entered' }>): Success {
   switch (receipt.kind) {
-    case 'guest-entered':
-      context.identity = { account: receipt.account, name: receipt.name };
-      return { op: 'login', user: receipt.name };
     case 'password-changed':
       return { op: 'change-password' };
     // `answeredAs` sets the operation.

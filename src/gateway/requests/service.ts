@@ -5,11 +5,10 @@
 
 import { unreachable } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
-import { CodedError, errorTable } from '../../base/errors.ts';
+import { CodedError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { encodeProposal, formatOf } from '../../chat/commands/proposal-codec.ts';
 import type { Command } from '../../chat/commands/registry.ts';
-import { encodeSessionText, sessionTextFormat } from '../../chat/commands/session-text.ts';
 import type { ChatEvent, Numbering, Result } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Watchers } from '../../delivery/watchers.ts';
@@ -28,7 +27,7 @@ import type { MessageEntry, Reply } from '../../protocol/requests.ts';
 import type { Engine, Outcome } from '../../replication/ports/engine.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import type { AddressLimits } from '../connections/address-limits.ts';
-import type { ConnectionContext } from '../connections/context.ts';
+import { ConnectionContext } from '../connections/context.ts';
 import type { Counters } from '../connections/counters.ts';
 import type { Uploads } from '../files/uploads.ts';
 import type { PresenceView } from '../reads/conversation-reads.ts';
@@ -49,11 +48,10 @@ import { withPreparedNames } from './name-preparation.ts';
 import { type OutboundPorts, OutboundService } from './outbound-service.ts';
 import { PasswordlessLogin } from './passwordless-login.ts';
 import { isPublic, type Policy } from './policy.ts';
-import { proposalOf } from './proposal.ts';
+import { Proposer } from './proposer.ts';
 import { ReadService } from './read-service.ts';
-import { ReceiptAnswers } from './receipt-answers.ts';
 import { answeredAs, type ProposeOwn, readRejection, refused, rejection } from './replies.ts';
-import { scopeFault } from './scopes.ts';
+import { identityOf, scopeFault } from './scopes.ts';
 import { TokenService } from './token-service.ts';
 
 export interface ServiceOptions {
@@ -95,20 +93,24 @@ export class Service {
   readonly #groups: GroupService;
   readonly #reads: ReadService;
   readonly #outbound: OutboundService;
-  readonly #successes: ReceiptAnswers;
+  readonly #proposer: Proposer;
 
   constructor(options: ServiceOptions) {
     this.#options = options;
     this.#barrier = new ReadBarrier(options.engine, options.clock);
     this.history = new HistoryReader(options);
-    this.#successes = new ReceiptAnswers(options.view, options.presence);
+    this.#proposer = new Proposer({
+      ...options,
+      barrier: () => this.barrier(),
+      refuse: (context, code, numbering) => this.#authentication.refuse(context, code, numbering),
+    });
     this.proposeOwn = (command) =>
       options.engine.propose(encodeProposal({ numbering: null, actor: null, command }), formatOf(command));
     const shared = {
       ...options,
       barrier: () => this.barrier(),
       propose: (context: ConnectionContext, command: Command, numbering: Numbering | null) =>
-        this.#propose(context, command, numbering),
+        this.#proposer.answer(context, command, numbering),
       proposeOwn: this.proposeOwn,
     };
     this.guard = new GuessLimiter({ ...shared, isOn: options.policy.limitsGuessing });
@@ -229,9 +231,28 @@ export class Service {
   }
 
   #change(context: ConnectionContext, request: ChangeRequest, numbering: Numbering | null): Promise<Reply> {
-    // For a numbered request the replicated state decides, which also knows the answer of a first attempt.
-    const isAnonymous = numbering === null && context.identity === null;
-    if (isAnonymous && !withoutLogin.has(request.op)) return refused('AUTH_REQUIRED');
+    if (context.identity !== null || withoutLogin.has(request.op))
+      return this.#dispatch(context, request, numbering);
+    if (numbering === null) return refused('AUTH_REQUIRED');
+    if (request.op === 'enter-token') return this.#dispatch(context, request, numbering);
+    return this.#changeAsSession(context, request, numbering);
+  }
+
+  /** The session may have logged in on another connection, or may have ended after a first attempt. */
+  async #changeAsSession(
+    { address }: ConnectionContext,
+    request: ChangeRequest,
+    numbering: Numbering,
+  ): Promise<Reply> {
+    const { view } = this.#options;
+    await this.barrier();
+    const session = view.session(numbering.session);
+    const context = new ConnectionContext(numbering.session, address);
+    context.identity = session?.secretHash === numbering.secretHash ? identityOf(view, session) : null;
+    return scopeFault(context.identity, request.op) ?? this.#dispatch(context, request, numbering);
+  }
+
+  #dispatch(context: ConnectionContext, request: ChangeRequest, numbering: Numbering | null): Promise<Reply> {
     if (request.op === 'send') return this.#messages.send(context, request, numbering);
     if (isCommand(request)) return this.#carryOut(context, request, numbering);
     if (isAmendment(request)) return this.#amendments.change(context, request, numbering);
@@ -281,62 +302,16 @@ export class Service {
     // The types match, since `request.op` selects the declaration.
     const command = changeOperations[request.op].command(request as never);
     if (typeof command === 'string') return refused(command);
-    return this.#propose(context, command, numbering).then((reply) => answeredAs(request.op, reply));
+    return this.#proposer.answer(context, command, numbering).then((reply) => answeredAs(request.op, reply));
   }
 
-  #propose(context: ConnectionContext, command: Command, numbering: Numbering | null): Promise<Reply> {
-    return this.propose(context, command, numbering).then((outcome) =>
-      outcome.kind === 'refused' && this.#lacksFormat(command)
-        ? this.#refuseForFormat(context, command, numbering)
-        : this.#answer(context, outcome),
-    );
-  }
-
-  #lacksFormat(command: Command): boolean {
-    return formatOf(command) > (this.#options.engine.status().format ?? Number.POSITIVE_INFINITY);
-  }
-
-  /** A final answer: clients repeat UNAVAILABLE, and their later messages would wait until the upgrade is over. */
-  async #refuseForFormat(
-    context: ConnectionContext,
-    command: Command,
-    numbering: Numbering | null,
-  ): Promise<Reply> {
-    // This node may be behind one that has applied an earlier attempt.
-    await this.barrier();
-    return this.#lacksFormat(command)
-      ? this.#authentication.refuse(context, 'UPGRADE_PENDING', numbering)
-      : this.#propose(context, command, numbering);
-  }
-
+  /** For commands that no request of a client stands for. */
   propose(
     context: ConnectionContext,
     command: Command,
     numbering: Numbering | null = null,
   ): Promise<Outcome<Result>> {
-    const text = encodeSessionText(this.#options.view, numbering, command);
-    if (text !== null) return this.#options.engine.propose(text, sessionTextFormat);
-    const proposal = proposalOf(context, command, numbering);
-    return this.#options.engine.propose(encodeProposal(proposal), formatOf(proposal.command));
-  }
-
-  #answer(context: ConnectionContext, outcome: Outcome<Result>): Reply {
-    const { counters } = this.#options;
-    switch (outcome.kind) {
-      case 'applied':
-        counters.proposalsApplied += 1;
-        return outcome.result.ok
-          ? { kind: 'receipt', value: this.#successes.of(context, outcome.result.receipt) }
-          : rejection(outcome.result.code);
-      case 'refused':
-        counters.proposalsRefused += 1;
-        return rejection(outcome.code);
-      case 'unknown':
-        counters.proposalsUnknown += 1;
-        return { kind: 'unknown', text: errorTable.UNKNOWN_OUTCOME.text };
-      default:
-        unreachable(outcome);
-    }
+    return this.#proposer.propose(context, command, numbering);
   }
 
   async #read(context: ConnectionContext, request: ReadRequest): Promise<Reply> {
