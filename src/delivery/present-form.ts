@@ -44,8 +44,8 @@ export async function presentForms(
   for (const message of messages) {
     const amended = ports.view.amended(message.conversation, message.sequence);
     const body = amended === undefined ? message.body : await bodyOf(ports, message, amended);
-    // Check again: it may have been deleted while its text was read.
-    present.push(formOf(ports.view, { ...message, body }));
+    // Keep the revision that belongs to the text: with a newer one, clients would ignore an edit that came during the read.
+    present.push(deletedFormOf(ports.view, message) ?? formOf(ports.view, { ...message, body }, amended));
   }
   return present;
 }
@@ -75,9 +75,18 @@ function isGone(view: PresentView, conversation: string, sequence: number): bool
   return (view.conversation(conversation)?.firstSequence ?? Number.POSITIVE_INFINITY) > sequence;
 }
 
-/** `message` must have its current text. */
-function formOf(view: PresentView, message: Message): PresentMessage {
-  const amended = view.amended(message.conversation, message.sequence);
+/** Null unless the message is deleted by now. One that is gone counts as deleted: the view no longer tells whether it was. */
+function deletedFormOf(view: PresentView, message: Message): PresentMessage | null {
+  const { conversation, sequence } = message;
+  const amended = view.amended(conversation, sequence);
+  if (amended !== undefined) return amended.isDeleted ? formOf(view, message, amended) : null;
+  return isGone(view, conversation, sequence)
+    ? { message: { ...message, body: deletedBody }, state: { deleted: true } }
+    : null;
+}
+
+/** `message` must have the text of `amended`. */
+function formOf(view: PresentView, message: Message, amended: AmendedMessage | undefined): PresentMessage {
   const marks = marksOf(view, message);
   if (amended === undefined) return { message, state: marks };
   const shown = amended.isDeleted ? { ...message, body: deletedBody } : message;
@@ -139,9 +148,8 @@ function reactionsOf(view: PresentView, reactions: readonly Reaction[]): readonl
 /** For a push that has waited: its message may have been deleted meanwhile. */
 export function withoutDeleted(view: PresentView, push: Push): Push {
   if (push.state.deleted === true) return push;
-  const { conversation, sequence } = push.message;
-  if (view.amended(conversation, sequence)?.isDeleted !== true) return push;
-  return { ...push, ...formOf(view, push.message), forms: {} };
+  const amended = view.amended(push.message.conversation, push.message.sequence);
+  return amended?.isDeleted === true ? { ...push, ...formOf(view, push.message, amended), forms: {} } : push;
 }
 
 /** Null when a later amendment supersedes this one. */

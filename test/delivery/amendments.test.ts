@@ -267,3 +267,30 @@ t.test('amendments: a sink without support for amendments receives only messages
   await settle();
   t.same(texts, ['one', 'two']);
 });
+
+t.test('amendments: a message that is edited during its read has the revision of its text', async (t) => {
+  const world = new World();
+  world.send(0, 3, 'first');
+  world.apply();
+  await amend(world, 0, 0);
+  world.apply();
+  world.readMs = 5;
+  const reading = presentForms({ ...world.ports, pause: settle }, await allSent(world));
+  await amend(world, 0, 4);
+  world.apply();
+  await world.clock.advance(5);
+  t.match(await reading, [{ message: { body: { text: 'text 0' } }, state: { revision: 1 } }]);
+});
+
+t.test('amendments: a deleted text does not return when its group is deleted during the read', async (t) => {
+  const world = new World();
+  world.send(0, 3, 'secret');
+  world.apply();
+  await amend(world, 0, 5);
+  const records = await allSent(world);
+  world.append(world.accounts[0] ?? 0, { kind: 'delete-group', name: 'team' });
+  world.apply();
+  const [shown] = await presentForms({ ...world.ports, pause: settle }, records);
+  t.match(shown, { state: { deleted: true } });
+  t.notMatch(JSON.stringify(shown), 'secret');
+});

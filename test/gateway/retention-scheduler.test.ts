@@ -117,6 +117,20 @@ t.test('retention: a subscriber that is behind continues with the remaining mess
   outbox.close();
 });
 
+t.test('retention: a history whose next pages expire continues behind them', async (t) => {
+  const world = new World();
+  const id = world.engine.machine.groupByName('team')?.id ?? '';
+  for (let at = 1; at <= 300; at++) world.send(1, 3, `text ${at}`);
+  retain(world, id);
+  world.cluster.aheadMs += ageMs;
+  const request = { op: 'history', with: group, after: 0, limit: 1_000 } as const;
+  const ends: (number | undefined)[] = [];
+  for await (const page of new HistoryReader(world.ports).pages(world.accounts[0] ?? 0, request)) {
+    if (ends.push(page.at(-1)?.sequence) === 1) retain(world, id);
+  }
+  t.same(ends, [64, 300]);
+});
+
 t.test('retention: only the leader proposes due commands, until none are due', async (t) => {
   const world = new World();
   const proposed: Command[] = [];

@@ -75,13 +75,12 @@ async function* messagesOf(
     const asked = { op: 'history', with: address, after, limit: limits.historyMessages } as const;
     const pages = await service.historyPages(context, asked);
     if ('kind' in pages) throw received(pages);
-    let count = 0;
+    const before = after;
     for await (const page of pages) {
       yield page;
-      count += page.length;
       after = page.at(-1)?.sequence ?? after;
     }
-    if (count < limits.historyMessages) return;
+    if (after - before < limits.historyMessages) return;
   }
 }
 

@@ -55,7 +55,6 @@ export class HistoryReader {
         if (bytes > replyBytes) return fromStart ? kept : kept.reverse();
         kept.push(entry);
       }
-      if (page.length < count) break;
     }
     return fromStart ? kept : kept.reverse();
   }
@@ -72,8 +71,8 @@ export class HistoryReader {
     const range = await this.#range(conversation, request);
     for (let from = range.from; from <= range.to; from += pageRecords) {
       const page = await this.page(range.conversation, from, Math.min(range.to, from + pageRecords - 1));
-      if (page.length === 0) return;
-      yield page;
+      // Retention may have removed this page, but not the later ones.
+      if (page.length > 0) yield page;
     }
   }
 
