@@ -130,7 +130,7 @@ export function findByAddress(conversations: Conversations, address: string): Co
   return null;
 }
 
-/** Merges a list from the cluster. Of conversations that it lacks, only direct ones without messages stay. */
+/** Merges a list from the cluster. Groups that it lacks are removed. Other conversations stay: their first message may be newer than the list. */
 export function mergeList(known: Conversations, entries: readonly ConversationEntry[]): Conversations {
   const next = new Map<string, Conversation>();
   for (const entry of entries) {
@@ -162,8 +162,8 @@ export function mergeList(known: Conversations, entries: readonly ConversationEn
     });
   }
   for (const old of known.values()) {
-    const isBegun = old.id.startsWith('to:') && old.kind !== 'group';
-    if (isBegun && findByAddress(next, old.name) === null) next.set(old.id, old);
+    const isListed = isStored(old) ? next.has(old.id) : findByAddress(next, old.name) !== null;
+    if (!isListed && old.kind !== 'group') next.set(old.id, old);
   }
   // Everyone is in the lobby, even if it has no messages.
   if (findByAddress(next, lobbyAddress) === null) {

@@ -71,7 +71,12 @@ t.test('conversations: a reloaded list shows which conversations have newer mess
   const bob = findByAddress(listed, 'bob');
   t.equal(bob?.window.hasNewer, true);
   t.equal(bob?.unread, 4);
-  t.same([...mergeList(told, []).keys()], ['to:#lobby'], 'a conversation missing in the list is removed');
+  const withGroup = take(told, message({ conversation: 'g:1', to: '#team' }));
+  t.same(
+    [...mergeList(withGroup, []).keys()],
+    ['d:1:2', 'to:#lobby'],
+    'only a group that the list lacks is removed',
+  );
 });
 
 t.test(
