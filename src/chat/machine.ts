@@ -180,6 +180,11 @@ export class ChatMachine implements ChatView {
     return this.#tables.administrators.has(account);
   }
 
+  hasIdentity(account: AccountId): boolean {
+    for (const linked of this.#tables.identities.values()) if (linked.account === account) return true;
+    return false;
+  }
+
   isDisabled(account: AccountId): boolean {
     return this.#tables.disabled.has(account);
   }

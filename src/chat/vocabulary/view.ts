@@ -44,6 +44,8 @@ export interface ChatView {
   /** Valid tokens, oldest first. */
   tokensOf(account: AccountId): readonly TokenView[];
   isAdministrator(account: AccountId): boolean;
+  /** Whether a person of an identity provider signs in to it. Visits all such people. */
+  hasIdentity(account: AccountId): boolean;
   /** Whether an administrator has disabled it: nobody can log in with it. */
   isDisabled(account: AccountId): boolean;
   /** Wall time at which the account was last online, also while it is online again; null if unknown. */

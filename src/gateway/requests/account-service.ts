@@ -68,6 +68,16 @@ export class AccountService {
     return profile === null ? rejection('AUTH_REQUIRED') : receipt({ op: 'profile', ...profile });
   }
 
+  /** A provider's person must not choose an address: its owner's first sign-in would join the account that this person can still enter. */
+  emailFault({ identity }: ConnectionContext, email: string | null | undefined): Rejection | null {
+    const { view } = this.#options;
+    if (identity === null || email == null || view.accountByEmail(email)?.id === identity.account)
+      return null;
+    return view.hasIdentity(identity.account)
+      ? rejection('DENIED', 'An account that signs in through a provider cannot change its e-mail address.')
+      : null;
+  }
+
   /** Logs a line connection in under a free name, without a password. Whoever closes the connection calls `leaveGuest`. */
   async enterGuest(context: ConnectionContext, typed: string): Promise<Reply> {
     const name = preparedName(typed);

@@ -299,6 +299,8 @@ export class Service {
     request: CommandRequest,
     numbering: Numbering | null,
   ): Promise<Reply> {
+    const fault = request.op === 'set-profile' ? this.accounts.emailFault(context, request.email) : null;
+    if (fault !== null) return Promise.resolve(fault);
     // The types match, since `request.op` selects the declaration.
     const command = changeOperations[request.op].command(request as never);
     if (typeof command === 'string') return refused(command);

@@ -99,6 +99,21 @@ t.test('sign-in: a verified address links an account and ends its password', asy
   t.notOk(await hasPassword('kim'));
 });
 
+t.test(
+  'sign-in: a signed-in person cannot take the address of a colleague who has yet to come',
+  async (t) => {
+    provider.people.set('early', { email: 'eve@example.org', email_verified: true });
+    provider.people.set('late', { email: 'boss@example.org', email_verified: true });
+    const { cookie, csrfToken } = await signInAs('early', one);
+    const setEmail = async (email: string | null) =>
+      (await call(one, 'PATCH', '/account', { email }, { cookie, csrfToken })).status;
+    t.equal(await setEmail('Eve@example.org'), 200, 'her own');
+    t.equal(await setEmail(null), 200);
+    t.equal(await setEmail('boss@example.org'), 403);
+    t.match(await signInAs('late', two), { user: 'boss' });
+  },
+);
+
 t.test('sign-in: an address that is not verified links nothing', async (t) => {
   await register('lee', 'lee@example.org');
   for (const [subject, verified] of [
