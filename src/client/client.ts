@@ -80,6 +80,7 @@ export class Client extends ClientRequests {
     this.#inbox = new Inbox({
       onHandled: () => this.#messageHandled(),
       onAmended: (entry) => this.#emitEvent({ ev: 'amended', ...entry }),
+      onOverflow: () => this.#connector.active?.unsubscribe(),
       onDrained: () => this.#connector.restartDelivery(),
       later: (action) => void clock.after(0, action),
     });

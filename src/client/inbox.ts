@@ -26,6 +26,8 @@ export interface InboxOptions {
   readonly onHandled: () => void;
   /** Called after the handler finished the preceding message. */
   readonly onAmended: (entry: AmendedEntry) => void;
+  /** Further events of this connection will be dropped. */
+  readonly onOverflow: () => void;
   /** The queue is empty again after messages were dropped: deliver again from `received`. */
   readonly onDrained: () => void;
   /** Runs the action in a later turn of the event loop. */
@@ -127,8 +129,7 @@ export class Inbox {
   receiveMessage(message: MessageEntry): void {
     if (this.#hasOverflowed || this.#isRepetition(message)) return;
     if (this.#queue.length >= maxQueuedEvents || this.#opensGap(message)) {
-      this.#hasOverflowed = true;
-      this.#drain();
+      this.#overflow();
       return;
     }
     remember(this.#seen, message.conversation, message.sequence);
@@ -139,12 +140,17 @@ export class Inbox {
     const { conversation, revision } = entry;
     if (this.#hasOverflowed || revision <= (this.#seenRevisions.get(conversation) ?? 0)) return;
     if (this.#queue.length >= maxQueuedEvents) {
-      this.#hasOverflowed = true;
-      this.#drain();
+      this.#overflow();
       return;
     }
     remember(this.#seenRevisions, conversation, revision);
     this.#enqueue({ kind: 'amended', entry });
+  }
+
+  #overflow(): void {
+    this.#hasOverflowed = true;
+    this.#options.onOverflow();
+    this.#drain();
   }
 
   #enqueue(event: QueuedEvent): void {

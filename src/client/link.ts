@@ -149,6 +149,11 @@ export class Link {
     this.flush();
   }
 
+  /** Asks the node to send no more messages, unless it is too old for that. */
+  unsubscribe(): void {
+    if (this.welcome?.unsubscribe === true) this.send(['{"op":"unsubscribe"}']);
+  }
+
   /** Lets later timeouts allow for the time since the unanswered ping. */
   recordSilence(nowMs: number): void {
     if (this.pingedMs !== null && this.welcome !== null) this.#delay.observe(nowMs - this.pingedMs, nowMs);

@@ -83,6 +83,8 @@ export class Outbox implements Subscriber {
   /** The window was empty after the first catch-up. */
   #isLive = false;
   #closed = false;
+  /** False once it is closed, or passes on hints only. */
+  #isPushing = true;
   #stall: Timer | null = null;
   /** Resumes reading from the store when the window has room or the outbox closes. */
   #wake: (() => void) | null = null;
@@ -115,7 +117,7 @@ export class Outbox implements Subscriber {
   }
 
   #accept(push: Push | AmendmentPush): void {
-    if (this.#closed || indexOf(push) <= this.#position) return;
+    if (!this.#isPushing || indexOf(push) <= this.#position) return;
     const waits = this.#behind || this.#waiting() > 0 || this.#window >= limits.outboxBytes;
     if (!waits) {
       this.#deliver(push);
@@ -174,6 +176,12 @@ export class Outbox implements Subscriber {
     if (this.#closed) return;
     this.#closed = true;
     this.#unsubscribe();
+    this.endPushes();
+  }
+
+  /** Hints continue. */
+  endPushes(): void {
+    this.#isPushing = false;
     this.#stall?.cancel();
     this.#backlog = [];
     this.#wakeReader();
@@ -210,7 +218,7 @@ export class Outbox implements Subscriber {
   }
 
   #pump(): void {
-    if (this.#closed) return;
+    if (!this.#isPushing) return;
     if (this.#reading) {
       if (this.#window < limits.outboxBytes) this.#wakeReader();
       this.#watchStall();
@@ -221,8 +229,9 @@ export class Outbox implements Subscriber {
       this.#backlogAt += 1;
       if (push !== undefined && indexOf(push) > this.#position) this.#deliverWaiting(push);
     }
-    if (this.#waiting() === 0 && this.#backlogAt > 0) {
-      this.#backlog = [];
+    // Also for a reader that stays a little behind.
+    if (this.#backlogAt > this.#waiting()) {
+      this.#backlog = this.#backlog.slice(this.#backlogAt);
       this.#backlogAt = 0;
     }
     if (this.#behind) void this.#catchUp({ kind: 'after', index: this.#position });
@@ -256,10 +265,10 @@ export class Outbox implements Subscriber {
       const amendedAfter = this.#sink.amended === undefined ? null : behind;
       for await (const push of readMissed(ports, this.account, from, amendedAfter)) {
         await this.#waitForWindow();
-        if (this.#closed) return;
+        if (!this.#isPushing) return;
         this.#deliverWaiting(push);
       }
-      if (this.#closed) return;
+      if (!this.#isPushing) return;
       this.#position = Math.max(this.#position, told);
       from = { kind: 'after', index: this.#position };
     } while (this.#overflowed);
@@ -268,7 +277,7 @@ export class Outbox implements Subscriber {
   }
 
   async #waitForWindow(): Promise<void> {
-    while (this.#window >= limits.outboxBytes && !this.#closed) {
+    while (this.#window >= limits.outboxBytes && this.#isPushing) {
       this.#watchStall();
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -285,7 +294,7 @@ export class Outbox implements Subscriber {
   #watchStall(): void {
     this.#isLive ||= !this.#behind && this.#window === 0;
     const stuck = this.#window >= limits.outboxBytes && (this.#behind || this.#waiting() > 0);
-    if (!stuck || this.#stall !== null || this.#closed) return;
+    if (!stuck || this.#stall !== null || !this.#isPushing) return;
     const limitMs = this.#isLive ? (this.#sink.stallMs ?? stallMs) : catchUpStallMs;
     this.#stall = this.#ports.clock.after(limitMs, () => this.#cut('SLOW_READER'));
   }

@@ -30,6 +30,7 @@ const connectionFrames = {
   ack: { index: natural },
   read: { conversation: text, sequence: positive },
   ping: {},
+  unsubscribe: {},
 };
 
 /** Operation → key → field, `op` left out. */

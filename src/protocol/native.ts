@@ -48,7 +48,19 @@ export interface Ping {
   readonly op: 'ping';
 }
 
-export type NativeRequest = Hello | NumberedRequest | QueryRequest | Acknowledge | MarkRead | Ping;
+/** Ends messages, amendments and `caught-up` on this connection. */
+interface Unsubscribe {
+  readonly op: 'unsubscribe';
+}
+
+export type NativeRequest =
+  | Hello
+  | NumberedRequest
+  | QueryRequest
+  | Acknowledge
+  | MarkRead
+  | Ping
+  | Unsubscribe;
 
 export interface NodeAddress {
   readonly id: number;
@@ -69,6 +81,8 @@ export interface Welcome {
   readonly highest: number;
   /** The node reads compact frames, and after the first one also sends them. */
   readonly compact?: true;
+  /** The node knows that request. */
+  readonly unsubscribe?: true;
 }
 
 type Outcome =

@@ -79,6 +79,8 @@ export class FakeCluster implements Dialer {
   entriesPerReply = 1_000;
   /** Number of split lists whose last reply is lost. */
   losesLastParts = 0;
+  /** False: like nodes of the first release. */
+  knowsUnsubscribe = false;
 
   constructor(clock: VirtualClock, nodes = 3) {
     this.#clock = clock;
@@ -278,6 +280,7 @@ export class FakeCluster implements Dialer {
       this.heard.push({ node: connection.node.id, request });
       if (request.op === 'hello') this.#greet(connection, request);
       else if (request.op === 'ping') this.#tell(connection, { ev: 'pong' });
+      else if (request.op === 'unsubscribe') connection.cursor = null;
       else if (request.op === 'ack') this.#acknowledge(connection, request.index);
       else if (request.op !== 'read')
         this.#serve(() => this.#execute(connection, request), connection, request);
@@ -317,6 +320,7 @@ export class FakeCluster implements Dialer {
       nodes: this.#addresses(),
       user,
       highest: session?.highest ?? 0,
+      ...(this.knowsUnsubscribe && { unsubscribe: true }),
     };
     const heldMs = this.welcomeMs.get(connection.node.id) ?? 0;
     if (heldMs === 0) this.#tell(connection, welcome);

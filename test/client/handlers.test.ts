@@ -42,9 +42,10 @@ t.test(
 );
 
 /** Ann is logged in and has three messages from bob. */
-async function loggedIn() {
+async function loggedIn(knowsUnsubscribe = false) {
   const clock = new VirtualClock();
   const cluster = new FakeCluster(clock);
+  cluster.knowsUnsubscribe = knowsUnsubscribe;
   cluster.accounts.set('ann', 'pw').set('bob', 'pw');
   const client = new Client({
     nodes: cluster.addresses,
@@ -114,9 +115,13 @@ t.test('client: send() passes on the option replyTo and ignores receipt', async 
   t.notOk(Object.hasOwn(request ?? {}, 'receipt'), 'the option has no effect and is not sent');
 });
 
-for (const senders of [['bob'], ['bob', 'cy', 'di']]) {
+for (const [senders, knowsUnsubscribe] of [
+  [['bob'], false],
+  [['bob', 'cy'], false],
+  [['bob', 'cy', 'di'], true],
+] as const) {
   t.test(`client: a handler that is far behind misses nothing while ${senders} go on writing`, async (t) => {
-    const { clock, cluster, client } = await loggedIn();
+    const { clock, cluster, client } = await loggedIn(knowsUnsubscribe);
     const got: number[] = [];
     client.onMessage(async ({ index }) => {
       if (got.push(index) % 100 === 0) await new Promise<void>((resolve) => clock.after(1, resolve));
@@ -128,6 +133,10 @@ for (const senders of [['bob'], ['bob', 'cy', 'di']]) {
     }
     await clock.advance(500);
     t.equal(got.join(), cluster.messages.map(({ index }) => index).join());
+    t.equal(
+      cluster.heard.some(({ request }) => request.op === 'unsubscribe'),
+      knowsUnsubscribe,
+    );
   });
 }
 

@@ -18,6 +18,7 @@ function inbox() {
   const made = new Inbox({
     onHandled: () => undefined,
     onAmended: ({ revision }) => heard.push(`r${revision}`),
+    onOverflow: () => undefined,
     onDrained: () => {
       drains += 1;
     },

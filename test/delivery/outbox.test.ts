@@ -348,3 +348,25 @@ t.test('outbox: readers that missed the same messages share one read of the stor
   t.same([await received(3), world.reads], [[1, 1, 1], 1]);
   t.same([await received(2), world.reads], [[2, 2], 2], 'a newer message is read again');
 });
+
+t.test('outbox: ending the pushes stops a catch-up, and does not disconnect the reader', async (t) => {
+  const world = new World();
+  for (let at = 0; at < 200; at++) world.send(1, 0, `${at}`);
+  world.apply();
+  const reader = new Reader(world, world.accounts[0] ?? 0);
+  const start = { kind: 'after', index: 0 } as const;
+  const outbox = new Outbox(world.ports, {
+    account: reader.account,
+    start,
+    sink: reader,
+    accountDeleted: () => undefined,
+  });
+  await world.clock.advance(1);
+  const { reads } = world;
+  outbox.endPushes();
+  await world.clock.advance(catchUpStallMs);
+  outbox.taken(limits.outboxBytes);
+  outbox.reset();
+  await world.clock.advance(1);
+  t.strictSame([reader.queued, reader.cuts, reader.caughtUps, world.reads], [5, [], [], reads]);
+});

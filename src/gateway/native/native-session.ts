@@ -228,6 +228,7 @@ export class NativeSession {
       user: identity?.name ?? null,
       highest: view.session(hello.session)?.highest ?? 0,
       compact: true,
+      unsubscribe: true,
     });
     this.#state = 'open';
     this.#output.announceLoad();
@@ -254,6 +255,9 @@ export class NativeSession {
       case 'ping':
         this.#output.answerPing();
         this.#watchSilence();
+        return;
+      case 'unsubscribe':
+        this.#subscription?.outbox.endPushes();
         return;
       case 'ack':
         this.#withReader((account) => this.#output.progress.acknowledged(account, request.index));

@@ -474,3 +474,16 @@ t.test(
     t.equal(sent(), 1);
   },
 );
+
+t.test('unsubscribe: the connection gets no more messages, but replies and other events', async (t) => {
+  const { nodes, stop } = await startNodes(1);
+  t.teardown(stop);
+  const client = await NativeClient.join(nodes[0]?.httpPort ?? 0, 'ann');
+  await client.next((frame) => frame.ev === 'caught-up');
+  await client.change({ op: 'send', to: 'ann', text: 'one' });
+  client.send({ op: 'unsubscribe' });
+  await client.change({ op: 'send', to: 'ann', text: 'two' });
+  await client.change({ op: 'create-group', group: 'team' });
+  await client.next((frame) => frame.ev === 'group');
+  t.strictSame(client.texts(), ['one']);
+});
