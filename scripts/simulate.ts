@@ -26,6 +26,7 @@ const program: Program = {
     { name: 'seconds', value: 'V', help: 'virtual seconds of each run with faults (default 100)' },
     { name: 'nodes', value: '1|3|5', help: 'nodes of the cluster (default: 3 or 5, by the seed)' },
     { name: 'profile', value: 'NAME', help: `${profileNames.join(', ')} (default everything)` },
+    { name: 'small-bounds', help: 'shrinks queues, batches and caches, so that they overflow' },
     { name: 'trace', value: 'FILE', help: 'with one run: writes a readable trace' },
     {
       name: 'shrink',
@@ -58,6 +59,7 @@ interface Wanted {
   readonly nodes: number | null;
   readonly profile: ProfileName | null;
   readonly mutant: string | null;
+  readonly smallBounds: boolean;
   readonly workers: number;
   readonly json: boolean;
 }
@@ -83,6 +85,7 @@ function read(args: Arguments): Wanted {
     nodes,
     profile,
     mutant,
+    smallBounds: args.has('small-bounds'),
     workers: args.integer('workers', 1, 256) ?? availableParallelism(),
     json: args.has('json'),
   };

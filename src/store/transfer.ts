@@ -15,7 +15,6 @@ const FRAME_BYTES = 64 * KIB;
 const VERSION = 1;
 /** version, kind, 2 zero bytes, order, checksum */
 const FRAME_HEADER_BYTES = 12;
-const PAYLOAD_BYTES = FRAME_BYTES - FRAME_HEADER_BYTES;
 const DATA = 0;
 const LAST = 1;
 /** items (8), bytes (8), checksum of all payloads (4) */
@@ -174,7 +173,7 @@ function frameChecksum(frame: Buffer): number {
 }
 
 function emptyFrame(): Buffer {
-  return Buffer.allocUnsafeSlow(FRAME_HEADER_BYTES + PAYLOAD_BYTES);
+  return Buffer.allocUnsafeSlow(FRAME_BYTES);
 }
 
 function damagedCopy(text: string): StateDamage {

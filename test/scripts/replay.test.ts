@@ -18,6 +18,7 @@ t.test('replay: the trace of a failing run is complete and ends with the violati
     nodes: null,
     profile: null,
     mutant: 'full-forever',
+    smallBounds: false,
     plan: plan && {
       ...plan,
       faults: [
@@ -35,4 +36,26 @@ t.test('replay: the trace of a failing run is complete and ends with the violati
   const lines = (await readFile(traceFile, 'utf8')).trimEnd().split('\n');
   t.ok(lines.length > 100, `${lines.length} lines`);
   t.match(lines.at(-1), /FOUND {4}/);
+});
+
+t.test('replay: a run with small bounds names them in its trace, and every promise holds', async (t) => {
+  const traceFile = join(t.testdir({}), 'trace.txt');
+  const run = {
+    firstSeed: 24,
+    seconds: 30,
+    nodes: null,
+    profile: 'clients',
+    mutant: null,
+    plan: null,
+  } as const;
+  const code = await replay({
+    ...run,
+    smallBounds: true,
+    traceFile,
+    saveFile: null,
+    shrink: false,
+    tell: (line) => t.comment(line),
+  });
+  t.equal(code, 0);
+  t.match(await readFile(traceFile, 'utf8'), /^src\/client\/inbox.ts maxQueuedEvents = \d$/m);
 });

@@ -8,6 +8,8 @@ import type { Host } from './host.ts';
 const OPEN = 1;
 const CLOSED = 3;
 const settled = Promise.resolve();
+/** A larger frame stays in the node's buffer until it has arrived. `--small-bounds` sets it to 0. */
+const kernelBufferBytes = Number.POSITIVE_INFINITY;
 
 /** Properties of the network path; faults change them while connections are open. */
 export interface ClientPath {
@@ -52,6 +54,11 @@ export class Connection {
     this.#arrive('client', () => {
       if (!this.#isEnded) this.#options.listener.received(text);
     });
+  }
+
+  /** Runs the action on the node when the frames sent so far have arrived. */
+  afterArrival(action: () => void): void {
+    this.#arrive('client', () => this.#arrive('node', action));
   }
 
   /** The node closes the connection; frames sent before still arrive. */
@@ -112,7 +119,7 @@ export class Connection {
 class NodeEnd implements NativeSocket {
   readonly OPEN = OPEN;
   readyState = OPEN;
-  readonly bufferedAmount = 0;
+  bufferedAmount = 0;
   readonly #connection: Connection;
   #onMessage: (data: unknown, isBinary: boolean) => void = () => undefined;
   readonly #onClose: (() => void)[] = [];
@@ -125,7 +132,13 @@ class NodeEnd implements NativeSocket {
 
   send(frame: string, taken?: (error?: Error) => void): void {
     if (this.readyState === OPEN) this.#connection.toClient(frame);
-    if (taken !== undefined) void settled.then(() => taken());
+    if (frame.length > kernelBufferBytes) {
+      this.bufferedAmount += frame.length;
+      this.#connection.afterArrival(() => {
+        this.bufferedAmount -= frame.length;
+        taken?.();
+      });
+    } else if (taken !== undefined) void settled.then(() => taken());
   }
 
   pause(): void {

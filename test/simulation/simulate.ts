@@ -3,6 +3,7 @@ import { findMutant } from './mutants/list.ts';
 import { makePlan, type Plan } from './plan.ts';
 import type { ProfileName } from './profiles.ts';
 import { Run, type RunReport } from './run.ts';
+import { chooseBounds } from './small-bounds.ts';
 import type { Trace } from './trace.ts';
 
 export interface SimulationOptions {
@@ -24,6 +25,7 @@ export function simulateSeed(options: SimulationOptions): Promise<RunReport> {
 }
 
 export async function simulatePlan(plan: Plan, mutant: string | null, trace?: Trace): Promise<RunReport> {
+  for (const bound of chooseBounds(plan)) trace?.add(bound);
   const undo = mutant === null ? null : findMutant(mutant).patch?.();
   try {
     const wiring = mutant === null ? {} : { wiring: findMutant(mutant).wiring };

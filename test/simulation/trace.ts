@@ -33,7 +33,7 @@ export class Trace {
 
   attach({ world, peers, cluster, injector, records }: TraceParts): void {
     const say = (who: string, text: string): void =>
-      this.#add(`${timeOf(world.nowMs)}  ${who.padEnd(8)} ${text}`);
+      this.add(`${timeOf(world.nowMs)}  ${who.padEnd(8)} ${text}`);
     peers.onFrame = (from, to, frame, fate, delayMs) => {
       const text = describeFrame(decodeFrame(frame));
       if (text !== null) say(`${from} → ${to}`, `${text}${describeFate(fate, delayMs)}`);
@@ -43,7 +43,7 @@ export class Trace {
     records.onEvent = (text) => say('users', text);
   }
 
-  #add(line: string): void {
+  add(line: string): void {
     if (this.#write !== null) {
       this.#write(line);
       return;

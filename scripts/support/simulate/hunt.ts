@@ -10,6 +10,7 @@ export interface SearchOptions {
   readonly seconds: number;
   readonly nodes: number | null;
   readonly profile: ProfileName | null;
+  readonly smallBounds: boolean;
   readonly workers: number;
   readonly json: boolean;
 }

@@ -13,6 +13,7 @@ export interface Job {
   /** Null: the mutant's own profile, or `everything`. */
   readonly profile: ProfileName | null;
   readonly mutant: string | null;
+  readonly smallBounds: boolean;
   readonly untilFailure: boolean;
 }
 

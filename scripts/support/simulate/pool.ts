@@ -1,15 +1,15 @@
 /** Distributes the runs over several processes; with n processes, each takes every nth seed. */
 import { type ChildProcess, fork } from 'node:child_process';
 import type { RunReport } from '../../../test/simulation/run.ts';
+import { bundle } from './bundle.ts';
 import type { Job, WorkerMessage } from './jobs.ts';
-import { buildWorker } from './worker-program.ts';
 
 export async function runInPool(
   job: Omit<Job, 'step'>,
   workers: number,
   onReport: (report: RunReport, last: readonly string[]) => void,
 ): Promise<void> {
-  const program = await buildWorker();
+  const program = await bundle('scripts/support/simulate/worker.ts', job.smallBounds);
   const count = Math.max(1, Math.min(workers, job.runs));
   const children: ChildProcess[] = [];
   let failed = false;

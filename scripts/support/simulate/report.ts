@@ -8,6 +8,7 @@ export interface ReplayFlags {
   readonly nodes: number | null;
   readonly profile: string | null;
   readonly mutant: string | null;
+  readonly smallBounds: boolean;
 }
 
 export function describeFailure(report: RunReport, asked: ReplayFlags, last: readonly string[] = []): string {
@@ -24,12 +25,13 @@ export function describeFailure(report: RunReport, asked: ReplayFlags, last: rea
   ].join('\n');
 }
 
-function replayCommand(seed: number, { seconds, nodes, profile, mutant }: ReplayFlags): string {
+function replayCommand(seed: number, { seconds, nodes, profile, mutant, smallBounds }: ReplayFlags): string {
   const flags = [
     `--seed ${seed} --runs 1 --seconds ${seconds}`,
     nodes === null ? '' : ` --nodes ${nodes}`,
     profile === null ? '' : ` --profile ${profile}`,
     mutant === null ? '' : ` --mutant ${mutant}`,
+    smallBounds ? ' --small-bounds' : '',
   ];
   return `npm run simulate -- ${flags.join('')}`;
 }

@@ -1,0 +1,107 @@
+/**
+ * Queues, batches, pages and caches that a run is too small to fill. With `--small-bounds`, each seed shrinks some of them, so that the code
+ * for an overflow meets the faults too. Only a bundle can do that: `scripts/support/simulate/bundle.ts` makes these constants variables.
+ */
+import { assert } from '../../src/base/assert.ts';
+import { seededRandom } from '../../src/base/prng.ts';
+import { combineHashes, hashText } from './digest.ts';
+import type { Plan } from './plan.ts';
+
+/** The least and the largest value. */
+type Range = readonly [number, number];
+
+const few: Range = [1, 4];
+const fewEntriesBytes: Range = [64, 1_024];
+
+/** By file, then by constant or property of a constant. */
+export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>>>> = {
+  'src/base/limits.ts': {
+    'limits.outboxBytes': fewEntriesBytes,
+    'limits.frameBytes': [5_000, 6_000],
+    'limits.inFlightPerSession': [4, 8],
+  },
+  'src/base/packed-page.ts': { pageBytes: [64, 256] },
+  'src/base/slices.ts': { sliceItems: few },
+  'src/chat/accounts/accounts.ts': { decodedAccounts: few },
+  'src/chat/codecs/bytes.ts': { slabBytes: fewEntriesBytes },
+  'src/chat/conversations/direct-conversations.ts': { 'defaultDirectBounds.openDirects': [1, 2] },
+  'src/chat/conversations/files.ts': { keptAdditions: few },
+  'src/chat/sessions/login-order.ts': { slack: few },
+  'src/chat/sessions/sessions.ts': { expiriesPerEntry: [1, 1] },
+  'src/client/inbox.ts': { maxQueuedEvents: few, maxKnownConversations: [1, 2] },
+  'src/client/request-queue.ts': { maxInterrupted: few },
+  'src/delivery/catch-up.ts': { heldRecords: few, pageRecordsMax: few },
+  'src/delivery/cursors.ts': { batchCursors: few },
+  'src/delivery/deferred-events.ts': {
+    'crowdReaders.notices': [1, 2],
+    'crowdReaders.messages': [1, 2],
+    'maxDeferredEvents.all': few,
+    'maxDeferredEvents.urgent': few,
+    maxSlowEvents: few,
+  },
+  'src/delivery/hub.ts': { sliceReaders: [1, 1], runMessages: few, waitingEvents: few },
+  'src/delivery/outbox.ts': { backlogMessages: few },
+  'src/delivery/presence.ts': { frameAccounts: few },
+  'src/delivery/recent-messages.ts': { maxRecentBytes: [512, 8_192] },
+  'src/delivery/shared-reads.ts': { blockRecords: few, maxBlocks: few, maxBytes: fewEntriesBytes },
+  'src/files/chunk-store.ts': { pageAddresses: few },
+  'src/files/inventory.ts': { stepManifests: few },
+  'src/gateway/native/flush-queue.ts': { flushesPerTurn: few },
+  'src/gateway/native/frame-writer.ts': { highWaterBytes: fewEntriesBytes },
+  'src/gateway/native/load-notice.ts': { crowdConnections: few },
+  'src/gateway/native/reader-progress.ts': { sentMessages: [4, 8] },
+  'src/gateway/reads/history.ts': { pageRecords: few },
+  'src/replication/formats/peer-frames.ts': { FRAME_TARGET_BYTES: fewEntriesBytes },
+  'src/replication/membership/member-plan.ts': { CAUGHT_UP_ENTRIES: few },
+  'src/replication/peers/peer-outbox.ts': { REPEATED_APPEND_BYTES: [1, 256] },
+  'src/replication/replica/applier.ts': { SLICE_ENTRIES: few, MAX_STORE_PENDING_BYTES: [512, 8_192] },
+  'src/replication/replica/driver.ts': {
+    MAX_MESSAGE_BYTES: [64, 256],
+    MAX_UNCOMMITTED_BYTES: fewEntriesBytes,
+    MAX_PENDING_WRITES: few,
+  },
+  'src/replication/replica/packed-log.ts': { SLAB_BYTES: fewEntriesBytes },
+  'src/replication/replica/snapshot-transfer.ts': { MAX_SENDING: [1, 1] },
+  'src/replication/requests/group-commit.ts': { BUSY_PROPOSALS: few, FULL_BATCH: few },
+  'src/replication/requests/proposals.ts': { BATCH_PROPOSALS: few },
+  'src/replication/requests/reads.ts': { SLICE_BARRIERS: few },
+  'src/store/batch.ts': { LINKS_KEPT: [2, 8] },
+  'src/store/chunk-joiner.ts': { JOINED_BYTES: fewEntriesBytes },
+  'src/store/chunk.ts': { CHUNK_RECORDS: few, CHUNK_BYTES: fewEntriesBytes },
+  'src/store/export.ts': { PAGE_ENTRIES: few },
+  'src/store/install.ts': { BATCH_BYTES: fewEntriesBytes },
+  'src/store/state.ts': { BATCH_BYTES: fewEntriesBytes },
+  'src/store/stream-reader.ts': { PAGE_CHUNKS: few },
+  'src/store/sweeper.ts': { PAGE_KEYS: few },
+  'src/store/transfer.ts': { FRAME_BYTES: [512, 4_096] },
+  'src/store/view.ts': { PAGE_ENTRIES: few },
+  'src/wal/log.ts': { BATCH_BYTES: fewEntriesBytes, INITIAL_BUFFER_BYTES: fewEntriesBytes },
+  'test/simulation/connection.ts': { kernelBufferBytes: [0, 0] },
+};
+
+interface Bound {
+  readonly name: string;
+  readonly range: Range;
+  readonly usual: number;
+  readonly set: (value: number) => void;
+}
+
+const bounds: Bound[] = [];
+
+/** Called by the files of a bundle. */
+export function registerBound(bound: Bound): void {
+  assert(typeof bound.usual === 'number', `${bound.name} exists`);
+  bounds.push(bound);
+}
+
+/** Shrinks about half of the registered bounds and returns them as text. Adding a bound does not change the others of a seed. */
+export function chooseBounds({ seed, bystanders = 0 }: Plan): readonly string[] {
+  return bounds.flatMap(({ name, range: [least, most], usual, set }) => {
+    const random = seededRandom(combineHashes(seed, hashText(name)) >>> 0);
+    // With a turn for each reader, a crowd would get its messages more slowly than they are written.
+    const isKept = bystanders > 0 && name.endsWith(' sliceReaders');
+    const value = isKept || random.below(2) === 0 ? usual : least + random.below(most - least + 1);
+    set(value);
+    return value === usual ? [] : [`${name} = ${value}`];
+  });
+}
