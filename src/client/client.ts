@@ -42,6 +42,7 @@ const transientEvents: ReadonlySet<string> = new Set([
   'read',
   'presence',
   'typing',
+  'missed',
 ]);
 
 export class Client extends ClientRequests {

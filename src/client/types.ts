@@ -91,6 +91,6 @@ export type SendOptions = Pick<RequestOf<'send'>, 'replyTo' | 'thread' | 'manner
  */
 export type ClientEvent = Extract<
   NativeEvent,
-  { readonly ev: 'group' | 'changed' | 'delivered' | 'read' | 'amended' | 'presence' | 'typing' }
+  { readonly ev: 'group' | 'changed' | 'delivered' | 'read' | 'amended' | 'presence' | 'typing' | 'missed' }
 >;
 export type EventListener = (event: ClientEvent) => void;

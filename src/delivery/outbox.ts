@@ -25,6 +25,8 @@ export const backlogMessages = 4_096;
 export const stallMs = 1_000;
 /** Replaces `stallMs` until the client has its missed messages. A slow network needs many seconds for a window, on any connection. */
 export const catchUpStallMs = 60_000;
+/** How often a client that has missed hints is checked for room: `taken` reports only that of pushes. */
+export const missedCheckMs = 250;
 const pauseMs = 5;
 
 export interface OutboxPorts {
@@ -42,7 +44,7 @@ export interface Hints {
   readonly receipt?: (receipt: DeliveryReceipt) => void;
   readonly group?: (event: GroupEvent) => void;
   readonly changed?: (change: StateChange) => void;
-  /** Events of `group` or `changed` may have been skipped. */
+  /** Hints may have been skipped. Called when the client has room again. */
   readonly missed?: () => void;
 }
 
@@ -86,6 +88,7 @@ export class Outbox implements Subscriber {
   /** False once it is closed, or passes on hints only. */
   #isPushing = true;
   #stall: Timer | null = null;
+  #missedCheck: Timer | null = null;
   /** Resumes reading from the store when the window has room or the outbox closes. */
   #wake: (() => void) | null = null;
 
@@ -131,6 +134,7 @@ export class Outbox implements Subscriber {
 
   advanced(advance: CursorAdvance): void {
     if (this.#acceptsHints) this.#hints?.advanced?.(advance);
+    else this.#reportMissed();
   }
 
   receipt(receipt: DeliveryReceipt): void {
@@ -140,12 +144,12 @@ export class Outbox implements Subscriber {
 
   group(event: GroupEvent): void {
     if (this.#acceptsHints) this.#hints?.group?.(event);
-    else if (!this.#closed) this.#hints?.missed?.();
+    else this.#reportMissed();
   }
 
   changed(change: StateChange): void {
     if (this.#acceptsHints) this.#hints?.changed?.(change);
-    else if (!this.#closed) this.#hints?.missed?.();
+    else this.#reportMissed();
   }
 
   accountDeleted(): void {
@@ -155,7 +159,7 @@ export class Outbox implements Subscriber {
   reset(): void {
     if (this.#closed) return;
     this.#dropBacklog();
-    this.#hints?.missed?.();
+    this.#reportMissed();
     this.#pump();
   }
 
@@ -169,13 +173,16 @@ export class Outbox implements Subscriber {
     this.#window -= bytes;
     this.#stall?.cancel();
     this.#stall = null;
-    if (!this.#isDelivering) this.#pump();
+    if (this.#isDelivering) return;
+    if (this.#missedCheck !== null) this.#reportMissed();
+    this.#pump();
   }
 
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
     this.#unsubscribe();
+    this.#missedCheck?.cancel();
     this.endPushes();
   }
 
@@ -189,6 +196,20 @@ export class Outbox implements Subscriber {
 
   get #acceptsHints(): boolean {
     return !this.#closed && this.#window < limits.outboxBytes && !this.#sink.lags;
+  }
+
+  #reportMissed(): void {
+    if (this.#closed) return;
+    if (this.#acceptsHints) {
+      this.#missedCheck?.cancel();
+      this.#missedCheck = null;
+      this.#hints?.missed?.();
+      return;
+    }
+    this.#missedCheck ??= this.#ports.clock.after(missedCheckMs, () => {
+      this.#missedCheck = null;
+      this.#reportMissed();
+    });
   }
 
   #waiting(): number {

@@ -154,6 +154,8 @@ export type NativeEvent =
   | { readonly ev: 'presence'; readonly users: readonly UserEntry[]; readonly complete?: boolean }
   /** To who watches; good for five seconds. */
   | { readonly ev: 'typing'; readonly conversation: string; readonly user: string }
+  /** Events that are sent only once may have been skipped. */
+  | { readonly ev: 'missed' }
   | Pong
   /** The node closes this connection next. */
   | {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
-import { catchUpStallMs, Outbox, stallMs } from '../../src/delivery/outbox.ts';
+import { catchUpStallMs, missedCheckMs, Outbox, stallMs } from '../../src/delivery/outbox.ts';
 import { SharedReads } from '../../src/delivery/shared-reads.ts';
 import type { StateStore } from '../../src/store/state-store.ts';
 import { textOf } from '../chat/support/world.ts';
@@ -369,4 +369,28 @@ t.test('outbox: ending the pushes stops a catch-up, and does not disconnect the 
   outbox.reset();
   await world.clock.advance(1);
   t.strictSame([reader.queued, reader.cuts, reader.caughtUps, world.reads], [5, [], [], reads]);
+});
+
+t.test('outbox: hints that a full window has skipped are reported once, when it has room', async (t) => {
+  const world = new World();
+  for (let at = 0; at < 6; at++) world.send(1, 0, `${at}`);
+  world.apply();
+  const sink = new Reader(world, world.accounts[0] ?? 0);
+  const heard: string[] = [];
+  const hints = { changed: () => heard.push('changed'), missed: () => heard.push('missed') };
+  const start = { kind: 'after', index: 0 } as const;
+  const outbox = new Outbox(world.ports, {
+    account: sink.account,
+    start,
+    sink,
+    hints,
+    accountDeleted: () => undefined,
+  });
+  await world.clock.advance(1);
+  for (const account of world.accounts) outbox.changed({ what: 'person', account });
+  await world.clock.advance(4 * missedCheckMs);
+  t.strictSame(heard, []);
+  outbox.taken(limits.outboxBytes);
+  await world.clock.advance(4 * missedCheckMs);
+  t.strictSame(heard, ['missed']);
 });

@@ -83,6 +83,10 @@ export class EventHints implements Hints {
     if (change.what === 'person' || 'by' in change) this.#output.writeShared(change, build);
     else this.#output.write(build());
   }
+
+  missed(): void {
+    this.#output.write({ ev: 'missed' });
+  }
 }
 
 export function encodeMessage({ message, fromName, toName, state }: Push): string {

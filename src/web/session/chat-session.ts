@@ -91,6 +91,9 @@ export class ChatSession {
     this.#refresher = new ListRefresher({ client, store, reader, clock, random });
     const mayWait = (): boolean => store.state.isListLoaded;
     this.#loads = new LoadScheduler({ client, clock, random, mayWait, load: () => this.#load() });
+    client.onEvent(({ ev }) => {
+      if (ev === 'missed') this.#loads.missedEvents();
+    });
     this.threads = new ThreadReader(client, store);
     this.organizer = new Organizer(client, store, reader);
     this.people = new DirectoryLoader(client, store);

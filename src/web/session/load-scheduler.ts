@@ -5,7 +5,7 @@ import { maxPostponements, timings } from '../../client/timings.ts';
 import type { PageClient } from './page-client.ts';
 import type { SessionPorts } from './ports.ts';
 
-/** After a load in which a read failed. */
+/** After a load in which a read failed, and after missed events. */
 const retryMs = 10_000;
 /** A node that knows no leader for this long may be cut off. If it then catches up by a snapshot, it skips events. */
 const cutOffMs = 2_000;
@@ -49,6 +49,11 @@ export class LoadScheduler {
     const lostMs = this.#leaderLostMs ?? nowMs;
     this.#leaderLostMs = leader === null ? lostMs : null;
     if (leader !== null && (this.#hasFailures || nowMs - lostMs >= cutOffMs)) this.connected();
+  }
+
+  /** The connection was too slow for them, so the load does not follow at once. */
+  missedEvents(): void {
+    this.#plan(retryMs);
   }
 
   stop(): void {

@@ -11,19 +11,16 @@ import {
   addressOfMessage,
   addressOrId,
   applyMessage,
-  applyPreview,
   applyProgress,
   applyReadMark,
   type Conversation,
   findByAddress,
   findRenamedGroups,
-  firstUnreadOf,
   isWrittenBy,
   markIncomplete,
   mergeList,
   newConversation,
   replaceConversation,
-  sortConversations,
   withMarker,
 } from '../model/conversations.ts';
 import { awaitsProgress } from '../model/message-status.ts';
@@ -31,16 +28,18 @@ import { mentionsUser } from '../model/message-text.ts';
 import {
   appendNewer,
   appendReceived,
+  emptyWindow,
   type MessageWindow,
   newestWindow,
   prependOlder,
   trimWindow,
   windowAround,
 } from '../model/message-window.ts';
-import { applyOwnMessage } from '../model/outbox.ts';
+import { applyOwnMessage, removeEntry } from '../model/outbox.ts';
 import { removeTyping } from '../model/presence.ts';
 import { LateChanges } from './late-changes.ts';
 import type { Attention } from './ports.ts';
+import { loadPreviews } from './previews.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 
@@ -49,10 +48,6 @@ const messagesPerPage = 100;
 const messagesAround = 40;
 /** Messages that stay loaded when a conversation is closed. */
 const maxClosedMessages = 200;
-/** Conversations whose last message is loaded for the list. */
-const maxPreviews = 40;
-/** Unread messages of each of them that are searched for mentions. */
-const maxPreviewMessages = 50;
 
 export interface NewMessage {
   readonly message: MessageEntry;
@@ -86,6 +81,8 @@ export class Reader {
     const { client } = options;
     client.onMessage((message) => this.#receiveMessage(message));
     client.onEvent((event) => this.#received(event));
+    // Left by the page's previous session.
+    for (const id of this.#state.conversations.keys()) this.#discardMessages(id);
   }
 
   /** Reloads the list if the read progress of a group, or what the user has read on other devices, may have changed. */
@@ -108,6 +105,8 @@ export class Reader {
   }
 
   async #loadList(): Promise<void> {
+    // The list covers these. Their messages never arrive if the user has left the group since.
+    const committed = this.#state.outbox.filter(({ state }) => state.kind === 'committed');
     const outcome = await this.#options.client.conversations();
     if (outcome.kind !== 'receipt') return;
     const { conversations } = outcome.value;
@@ -115,11 +114,12 @@ export class Reader {
     const wanted = isListLoaded ? undefined : this.#openConversation?.name;
     const after = mergeList(before, conversations);
     for (const [old, name] of findRenamedGroups(before, after)) this.#options.onRenamed(old, name);
-    this.#update((state) => ({ ...state, conversations: after, isListLoaded: true }));
+    const outbox = committed.reduce((rest, { key }) => removeEntry(rest, key), this.#state.outbox);
+    this.#update((state) => ({ ...state, conversations: after, outbox, isListLoaded: true }));
     this.#updateOpenId();
     // The conversation was opened before the list was loaded.
     if (wanted !== undefined) await this.open(wanted);
-    await this.#loadPreviews();
+    await loadPreviews(this.#options.store, (conversation, limit) => this.#history(conversation, { limit }));
   }
 
   /** Opens the conversation at its first unread message, or at the newest one. */
@@ -283,10 +283,25 @@ export class Reader {
           this.#updateConversation(event.conversation, (known) => applyReadMark(known, event.sequence));
         return;
       case 'group':
+        if (event.kind === 'joined' && event.user === this.#state.me)
+          this.#discardMessages(event.conversation);
+        return;
+      case 'missed':
       case 'presence':
       case 'typing':
         return;
     }
+  }
+
+  /** After a time in which the page got no amendments of the conversation. */
+  #discardMessages(id: string): void {
+    const known = this.#state.conversations.get(id);
+    if (known === undefined || known.window.messages.length === 0) return;
+    this.#updateWindow(id, () => emptyWindow);
+    if (id !== this.#state.openId) return;
+    this.#view += 1;
+    this.#setLoading('newer', false);
+    void this.#loadFirst({ ...known, marker: null });
   }
 
   /** After a reload of the list, the open conversation may have its real id, or be gone. */
@@ -295,32 +310,6 @@ export class Reader {
     if (openId === null || conversations.has(openId)) return;
     const named = openId.startsWith('to:') ? findByAddress(conversations, openId.slice(3)) : null;
     this.#update((state) => ({ ...state, openId: named?.id ?? null }));
-  }
-
-  async #loadPreviews(): Promise<void> {
-    const empty = sortConversations(this.#state.conversations)
-      .slice(0, maxPreviews)
-      .filter((conversation) => this.#lacksPreview(conversation));
-    await Promise.all(
-      empty.map(async (conversation) => {
-        const { id, lastSequence } = conversation;
-        const limit = Math.min(
-          maxPreviewMessages,
-          Math.max(1, lastSequence + 1 - (firstUnreadOf(conversation) ?? lastSequence)),
-        );
-        const messages = await this.#history(conversation, { limit });
-        if (messages !== null)
-          this.#updateConversation(id, (known) =>
-            this.#lacksPreview(known)
-              ? applyPreview(known, newestWindow(messages, limit), this.#state.me)
-              : known,
-          );
-      }),
-    );
-  }
-
-  #lacksPreview({ id, window, lastSequence }: Conversation): boolean {
-    return window.messages.length === 0 ? lastSequence > 0 : window.hasNewer && id !== this.#state.openId;
   }
 
   async #loadFirst(conversation: Conversation): Promise<void> {

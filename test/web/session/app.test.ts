@@ -414,3 +414,14 @@ t.test('app: loads its lists again if its node was busy or cut off, not after an
   t.equal(await loadsAfter(100), 1);
   t.equal(await loadsAfter(2_500), 2);
 });
+
+t.test('app: the lists are loaded once more after missed events', async (t) => {
+  const browser = new Browser();
+  const { cluster, clock } = browser;
+  await browser.loggedIn();
+  const loads = (): number => cluster.heard.filter(({ request }) => request.op === 'threads').length;
+  const before = loads();
+  for (let count = 0; count < 3; count++) cluster.tellUser('ann', { ev: 'missed' });
+  await clock.advance(30_000);
+  t.equal(loads(), before + 1);
+});

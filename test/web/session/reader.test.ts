@@ -197,3 +197,43 @@ t.test('reader: creates no conversation for the address of a group that the user
   await chat.reader.open('carl');
   t.equal(chat.store.state.openId, 'to:carl', 'a new conversation with a user is opened by name');
 });
+
+t.test('reader: messages are loaded anew after the user has left a group and joined it again', async (t) => {
+  const chat = new ChatSession();
+  chat.conversations = [team];
+  chat.messages = [message({ conversation: 'g:1', sequence: 3, text: 'before' })];
+  await chat.reader.list();
+  await chat.reader.open('#team');
+  chat.messages = [message({ conversation: 'g:1', sequence: 3, text: 'edited' })];
+  for (const [user, text] of [
+    ['bob', 'before'],
+    ['ann', 'edited'],
+  ] as const) {
+    chat.tell({ ev: 'group', kind: 'joined', conversation: 'g:1', group: 'team', user });
+    await settle();
+    t.same(chat.texts('g:1'), [text]);
+  }
+});
+
+t.test(
+  'reader: a confirmed message that is never delivered leaves the outbox with the next list',
+  async (t) => {
+    const chat = new ChatSession();
+    const sent = {
+      to: '#team',
+      body: { kind: 'text', text: 'hi', replyTo: null },
+      madeMs: 0,
+      number: 1,
+      claimed: null,
+    } as const;
+    const waiting = { ...sent, key: 'b', state: { kind: 'sent' } } as const;
+    chat.store.set({
+      outbox: [
+        { ...sent, key: 'a', state: { kind: 'committed', conversation: 'g:1', sequence: 1 } },
+        waiting,
+      ],
+    });
+    await chat.reader.list();
+    t.same(chat.store.state.outbox, [waiting]);
+  },
+);

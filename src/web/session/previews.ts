@@ -1,0 +1,36 @@
+/** Loads the last messages of the conversations in the list. */
+
+import type { MessageEntry } from '../../protocol/requests.ts';
+import { type AppState, changeConversation } from '../model/app-state.ts';
+import { applyPreview, type Conversation, firstUnreadOf, sortConversations } from '../model/conversations.ts';
+import { newestWindow } from '../model/message-window.ts';
+import type { Store } from './store.ts';
+
+/** Conversations whose last message is loaded for the list. */
+const maxPreviews = 40;
+/** Unread messages of each of them that are searched for mentions. */
+const maxPreviewMessages = 50;
+
+/** `loadNewest` resolves with null if it fails. */
+export async function loadPreviews(
+  store: Store<AppState>,
+  loadNewest: (conversation: Conversation, limit: number) => Promise<readonly MessageEntry[] | null>,
+): Promise<void> {
+  const lacksPreview = ({ id, window, lastSequence }: Conversation): boolean =>
+    window.messages.length === 0 ? lastSequence > 0 : window.hasNewer && id !== store.state.openId;
+  const load = async (conversation: Conversation): Promise<void> => {
+    const { id, lastSequence } = conversation;
+    const unread = lastSequence + 1 - (firstUnreadOf(conversation) ?? lastSequence);
+    const limit = Math.min(maxPreviewMessages, Math.max(1, unread));
+    const messages = await loadNewest(conversation, limit);
+    if (messages === null) return;
+    store.update((state) =>
+      changeConversation(state, id, (known) =>
+        lacksPreview(known) ? applyPreview(known, newestWindow(messages, limit), state.me) : known,
+      ),
+    );
+  };
+  await Promise.all(
+    sortConversations(store.state.conversations).slice(0, maxPreviews).filter(lacksPreview).map(load),
+  );
+}
