@@ -143,7 +143,7 @@ export function mergeList(known: Conversations, entries: readonly ConversationEn
     const isBehind = last > lastSequence || (kind === 'lobby' && read === 0);
     const counted = isBehind && old !== undefined && old.unread > entry.unread ? old : entry;
     // Messages read since the request was sent are not unread again.
-    const left = Math.min(counted.unread, last - seen);
+    const left = Math.min(counted.unread, mostUnread(window, seen, last));
     next.set(id, {
       id,
       kind,
@@ -171,6 +171,14 @@ export function mergeList(known: Conversations, entries: readonly ConversationEn
     next.set(lobby.id, lobby);
   }
   return next;
+}
+
+/** The messages after `read`, without those that are known to be replies in threads. */
+function mostUnread({ messages }: MessageWindow, read: number, last: number): number {
+  const replies = messages.filter(
+    ({ sequence, thread }) => thread !== undefined && sequence > read && sequence <= last,
+  );
+  return Math.max(0, last - read - replies.length);
 }
 
 /** Old and new names of renamed groups. */
@@ -271,7 +279,10 @@ export function applyProgress(
 export function applyReadMark(conversation: Conversation, sequence: number): Conversation {
   if (sequence <= conversation.read && conversation.unread === 0) return conversation;
   const read = Math.max(conversation.read, sequence);
-  const unread = Math.min(conversation.unread, Math.max(0, conversation.lastSequence - read));
+  const unread = Math.min(
+    conversation.unread,
+    mostUnread(conversation.window, read, conversation.lastSequence),
+  );
   return { ...conversation, read, unread, isMentioned: conversation.isMentioned && unread > 0 };
 }
 

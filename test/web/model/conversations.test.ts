@@ -109,3 +109,11 @@ t.test('conversations: a missed message that the list has counted still shows it
   t.has(conversation, { unread: 2, isMentioned: true });
   t.same(conversation?.window.messages, [], 'it is not taken for the newest one');
 });
+
+t.test('conversations: a reply in a thread is not unread because a read mark is late', async (t) => {
+  const reply = message({ sequence: 2, thread: 1 });
+  const seen = take(take(none, message({ sequence: 1 }), true), reply);
+  t.equal(mergeList(seen, [entry({ lastSequence: 2, read: 0, unread: 1 })]).get('d:1:2')?.unread, 0);
+  const unseen = take(take(none, message({ sequence: 1 })), reply).get('d:1:2');
+  t.equal(unseen && applyReadMark(unseen, 1).unread, 0);
+});
