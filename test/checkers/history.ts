@@ -109,6 +109,8 @@ export type ViolationKind =
   | 'needless-election'
   /** The cluster does not recover after the faults. */
   | 'not-live'
+  /** A chat page shows something else than the cluster has. */
+  | 'wrong-page'
   /** A node stopped because of an internal contradiction, or refused an undamaged disk. */
   | 'contradiction';
 

@@ -382,7 +382,7 @@ export class Actor {
   }
 }
 
-const digest: Digest = { sha256: async (bytes) => addressOf(bytes) };
+export const digest: Digest = { sha256: async (bytes) => addressOf(bytes) };
 
 function contentOf(name: string): Uint8Array {
   const seed = hashText(name);
@@ -408,7 +408,7 @@ function outcomeOf(reply: Reply): 'done' | 'refused' | 'none' | 'unknown' {
   }
 }
 
-function hexOf(random: Random, bytes: number): string {
+export function hexOf(random: Random, bytes: number): string {
   let text = '';
   for (let i = 0; i < bytes; i++) text += random.below(256).toString(16).padStart(2, '0');
   return text;

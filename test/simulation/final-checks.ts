@@ -11,6 +11,8 @@ import { judge } from '../checkers/verdict.ts';
 import { type Actor, GROUP } from './actor.ts';
 import type { FaultKind } from './faults.ts';
 import type { Injector } from './injector.ts';
+import { checkPages } from './page-checks.ts';
+import type { PageUser } from './page-user.ts';
 import type { Plan } from './plan.ts';
 import { profiles } from './profiles.ts';
 import type { Records } from './records.ts';
@@ -27,6 +29,7 @@ export interface FinishedRun {
   readonly cluster: SimulatedCluster;
   readonly injector: Injector;
   readonly users: readonly Actor[];
+  readonly pages: readonly PageUser[];
   readonly conversations: readonly string[];
   isMember(user: Actor, conversation: string): boolean;
   settle(withinMs: number): Promise<void>;
@@ -52,6 +55,7 @@ export async function checkRun(run: FinishedRun): Promise<readonly Violation[]> 
     ...checkSessions(run.records.answers.all, run.records.answers.lostSessions, run.plan.sessionIdleMs),
     ...checkElections(run),
     ...(await checkFiles(run)),
+    ...(await checkPages(run.world, run.pages)),
     ...(await checkStates(run)),
   ];
 }

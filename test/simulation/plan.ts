@@ -1,9 +1,12 @@
 /** Derives from a seed what a run consists of: cluster settings, faults and client actions. Plain data, made before the run. */
+
+import { limits } from '../../src/base/limits.ts';
 import { type Random, seededRandom } from '../../src/base/prng.ts';
 import type { CompactionSettings } from '../../src/replication/replica/compaction.ts';
 import type { EngineTimings } from '../../src/replication/replica/driver.ts';
 import { crowdSizes } from './bystanders.ts';
 import { type Fault, type FaultKind, type PlannedFault, rareWrites } from './faults.ts';
+import { PAGE_USERS, type PageStep, pageSteps } from './page-steps.ts';
 import { type ProfileName, profiles } from './profiles.ts';
 
 export type Amendment = 'edit' | 'delete' | 'react';
@@ -19,6 +22,8 @@ export type ClientAction =
   /** Amends one of its own messages; `which` in [0, 1) selects it. */
   | { readonly kind: 'amend'; readonly how: Amendment; readonly which: number }
   | { readonly kind: 'users' }
+  /** The actor is one of the people at a chat page. */
+  | { readonly kind: 'page'; readonly step: PageStep; readonly which: number }
   /** A message from the line client, connected to that node. */
   | { readonly kind: 'line'; readonly to: number; readonly node: number }
   /** Takes a contested name or gives it up; or searches for it. */
@@ -110,7 +115,25 @@ export function makePlan({ seed, seconds, profile, nodes }: PlanOptions): Plan {
   const [smallAppends, requestsBarriers] = [random.below(4) === 0, random.below(2) === 0];
   const bystanders =
     profiles[profile].isCrowded === true ? (crowdSizes[random.below(crowdSizes.length)] ?? 0) : 0;
-  return { ...chosen, faults, actions, ...habits, smallAppends, requestsBarriers, bystanders };
+  const plan = { ...chosen, faults, actions, ...habits, smallAppends, requestsBarriers, bystanders };
+  return profiles[profile].hasPages === true ? withPages(plan, random) : plan;
+}
+
+/** Steps often follow each other within a round trip. Sessions do not expire: nobody would log in again. */
+function withPages(plan: Plan, random: Random): Plan {
+  const steps = Object.entries(pageSteps).flatMap(([step, weight]) =>
+    Array<PageStep>(weight).fill(step as PageStep),
+  );
+  const actions = [...plan.actions];
+  for (let atMs = BEGIN_MS; atMs < plan.endMs; atMs += random.below(random.below(3) === 0 ? 1_000 : 8)) {
+    const action = {
+      kind: 'page',
+      step: steps[random.below(steps.length)] ?? 'write',
+      which: random.below(1_000),
+    } as const;
+    actions.push({ atMs, actor: random.below(PAGE_USERS.length), action });
+  }
+  return { ...plan, actions, sessionIdleMs: limits.sessionIdleMs };
 }
 
 type Chosen = Omit<Plan, 'faults' | 'actions'>;

@@ -18,6 +18,7 @@ export const profileNames = [
   'amendments',
   'files',
   'crowd',
+  'pages',
   'everything',
 ] as const;
 export type ProfileName = (typeof profileNames)[number];
@@ -39,6 +40,8 @@ export interface Profile {
   readonly areContendersBusy?: true;
   /** Nodes have bystanders. */
   readonly isCrowded?: true;
+  /** People also use the chat page. */
+  readonly hasPages?: true;
   /** Runs `MajorityWatch`. */
   readonly watchesMajority?: true;
 }
@@ -148,6 +151,7 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
   files: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true },
   /** Events are deferred or delivered in slices, and clients are patient. */
   crowd: { faults: all, pick: 0.5, everyMs: 3_500, amends: true, marksRead: true, isCrowded: true },
+  pages: { faults: all, pick: 0.5, everyMs: 3_500, hasPages: true },
   everything: { faults: all, pick: 0.5, everyMs: 3_500 },
 };
 

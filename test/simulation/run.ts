@@ -5,11 +5,14 @@ import { Actor, GROUP } from './actor.ts';
 import { ClientNetwork } from './client-network.ts';
 import { requestEverythingAgain } from './closing-round.ts';
 import { checkRun } from './final-checks.ts';
+import { Host } from './host.ts';
 import { Injector } from './injector.ts';
 import { LineUser } from './line-user.ts';
 import { MajorityWatch } from './majority-watch.ts';
 import { PeerNetwork } from './network.ts';
 import { Operator } from './operator.ts';
+import { PAGE_USERS } from './page-steps.ts';
+import { PageUser } from './page-user.ts';
 import type { ClientAction, Plan } from './plan.ts';
 import { profiles } from './profiles.ts';
 import { checkReadMarks } from './read-marks.ts';
@@ -56,6 +59,7 @@ export class Run {
   readonly watch: Watch;
   readonly cluster: SimulatedCluster;
   readonly actors: readonly Actor[];
+  readonly pages: readonly PageUser[];
   readonly #lineUser: LineUser;
   readonly #operator: Operator;
   readonly #peers: PeerNetwork;
@@ -104,6 +108,10 @@ export class Run {
         isSlow: slowUsers,
         marksRead: profiles[plan.profile].marksRead === true,
       });
+    });
+    this.pages = (profiles[plan.profile].hasPages === true ? PAGE_USERS : []).map((name, i) => {
+      const host = new Host(world, 24 + i, name, { wallSkewMs: 0, rate: 1 });
+      return new PageUser({ name, host, network: clients, ports, random: stream(24 + i) });
     });
     this.#lineUser = new LineUser('gus', world, this.records);
     const { cluster, records, happened } = this;
@@ -197,6 +205,9 @@ export class Run {
         return;
       case 'amend':
         actor.amend(action.how, action.which);
+        return;
+      case 'page':
+        this.pages[number]?.act(action.step, action.which);
         return;
       case 'users':
         void actor.users();
@@ -323,7 +334,8 @@ export class Run {
 
   isMember(user: Actor, conversation: string): boolean {
     const [kind, a, b] = conversation.split(':');
-    if (kind === 'g') return user.isInGroup;
+    if (kind === 'g')
+      return user.isInGroup && this.cluster.leader?.chat?.groupByName(GROUP.slice(1))?.id === conversation;
     const account = this.cluster.leader?.chat?.accountByName(user.name)?.id;
     return account !== undefined && (String(account) === a || String(account) === b);
   }

@@ -18,7 +18,6 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/base/limits.ts': {
     'limits.outboxBytes': fewEntriesBytes,
     'limits.frameBytes': [5_000, 6_000],
-    'limits.inFlightPerSession': [4, 8],
   },
   'src/base/packed-page.ts': { pageBytes: [64, 256] },
   'src/base/slices.ts': { sliceItems: few },

@@ -60,9 +60,18 @@ const readMarksForgotten: Mutant = {
     ),
 };
 
+const pageMissesAmendments: Mutant = {
+  name: 'page-misses-amendments',
+  description: 'the chat page gets no edits, deletions and reactions',
+  profile: 'pages',
+  wiring: unchangedWiring,
+  patch: () => replaceMethod(Inbox.prototype, 'receiveAmendment', () => () => undefined),
+};
+
 export const clientMutants: readonly Mutant[] = [
   reusedRequestNumbers,
   cursorAhead,
   welcomeBeforeLogin,
   readMarksForgotten,
+  pageMissesAmendments,
 ];

@@ -34,6 +34,7 @@ export const firstSeeds: Readonly<Record<string, number>> = {
   'cursor-ahead': 35,
   'welcome-before-login': 6,
   'read-marks-forgotten': 41,
+  'page-misses-amendments': 1,
   'wall-clock-elections': 1,
   'cluster-time-by-wall-clock': 1,
 };

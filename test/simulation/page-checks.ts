@@ -1,0 +1,116 @@
+/** After a run, each chat page must show what the cluster has, without a reload. */
+import type { MessageEntry } from '../../src/protocol/requests.ts';
+import { selectOpen } from '../../src/web/model/app-state.ts';
+import { type Conversation, isStored } from '../../src/web/model/conversations.ts';
+import type { App } from '../../src/web/session/app.ts';
+import type { Violation } from '../checkers/history.ts';
+import type { PageUser } from './page-user.ts';
+import type { World } from './world.ts';
+
+/** Longer than a page waits before it repeats a load, or refreshes its list. */
+const CATCH_UP_MS = 25_000;
+
+type Comparison = readonly [what: string, shown: readonly unknown[], stored: readonly unknown[]];
+
+export async function checkPages(world: World, pages: readonly PageUser[]): Promise<readonly Violation[]> {
+  if (pages.length === 0) return [];
+  await world.run(world.nowMs + CATCH_UP_MS, () => false);
+  const texts: string[] = [];
+  let open = pages.length;
+  for (const { name, app } of pages) {
+    void findDifferences(app)
+      .catch((error: unknown) => [String(error)])
+      .then((found) => {
+        open--;
+        texts.push(...found.map((text) => `the page of ${name}: ${text}`));
+      });
+  }
+  await world.run(world.nowMs + CATCH_UP_MS, () => open === 0);
+  if (open > 0) texts.push('a page gets no answers');
+  return texts.map((text) => ({ kind: 'wrong-page', text }));
+}
+
+async function findDifferences(app: App): Promise<readonly string[]> {
+  const found: string[] = [];
+  for await (const [what, ...lists] of comparisonsOf(app)) {
+    const [shown = [], stored = []] = lists.map((list) => list.map((item) => JSON.stringify(item)));
+    const at = [...shown, undefined].findIndex((item, place) => item !== stored[place]);
+    if (at >= 0) found.push(`${what} has ${shown[at] ?? 'nothing'} instead of ${stored[at] ?? 'nothing'}`);
+  }
+  return found;
+}
+
+async function* comparisonsOf(app: App): AsyncGenerator<Comparison> {
+  const { client } = app;
+  const { state } = app.store;
+  const known = [...state.conversations.values()].filter(isStored);
+  const { conversations } = await answerTo(client.conversations());
+  yield [
+    'the list',
+    known.map(({ id, name, lastSequence, unread }) => [id, name, lastSequence, unread]).sort(),
+    conversations
+      .map(({ conversation, name, lastSequence, unread }) => [conversation, name, lastSequence, unread])
+      .sort(),
+  ];
+  const visible = state.outbox.filter(({ to }) => known.some(({ name }) => name === to));
+  yield ['the outbox', visible.filter((entry) => entry.state.kind !== 'refused'), []];
+  for (const conversation of known) yield* compareMessages(app, conversation);
+  const { threads } = await answerTo(client.ask({ op: 'threads' }));
+  const [shown = [], stored = []] = [state.followedThreads, threads].map((list) =>
+    list.map(({ root, unread }) => [root.conversation, ...formOf(root), unread]).sort(),
+  );
+  yield ['the list of threads', shown, stored];
+  const open = selectOpen(state);
+  if (open !== null && isStored(open)) yield* compareOpen(app, open);
+}
+
+async function* compareMessages(
+  { client, store }: App,
+  { id, window }: Conversation,
+): AsyncGenerator<Comparison> {
+  const { messages } = await answerTo(client.history(id, { limit: 10_000 }));
+  const isOpen = id === store.state.openId;
+  const from = (window.messages[0]?.sequence ?? 1) - 1;
+  const isWhole = isOpen || (window.messages.length > 0 && !window.hasNewer);
+  const stored = messages.slice(from, isWhole ? undefined : from + window.messages.length);
+  yield [id, window.messages.map(formOf), stored.map(formOf)];
+  const own = messages
+    .filter(({ from }) => from === store.state.me)
+    .map(({ text }) => Number(text))
+    .filter(Number.isInteger);
+  yield [`the order of its messages in ${id}`, own, [...new Set(own)].sort((a, b) => a - b)];
+}
+
+async function* compareOpen(
+  { client, store }: App,
+  { id: conversation, kind, name }: Conversation,
+): AsyncGenerator<Comparison> {
+  const { details, thread } = store.state;
+  const textsOf = (messages: readonly MessageEntry[]) =>
+    messages.map(({ sequence, text }) => [sequence, text]);
+  const pins = await answerTo(client.ask({ op: 'pins', conversation }));
+  yield ['the list of pins', textsOf(details.pins), textsOf(pins.messages)];
+  if (kind === 'group') {
+    const { members } = await answerTo(client.members(name.slice(1)));
+    yield ['the list of members', details.members.map((one) => one.name), members.map((one) => one.name)];
+  }
+  // The page reports a thread that it could not load.
+  if (thread === null || thread.state === 'failed') return;
+  const { messages } = await answerTo(client.ask({ op: 'thread', conversation, sequence: thread.root }));
+  yield ['the open thread', textsOf(thread.messages), textsOf(messages)];
+}
+
+function formOf({ sequence, text, reactions = [], replies }: MessageEntry): readonly unknown[] {
+  return [sequence, text, reactions, replies?.count ?? 0];
+}
+
+async function answerTo<Value>(
+  request: Promise<
+    | { readonly kind: 'receipt'; readonly value: Value }
+    | { readonly kind: 'rejection' | 'unknown'; readonly text: string }
+  >,
+): Promise<Value> {
+  const outcome = await request;
+  if (outcome.kind !== 'receipt') throw new Error(outcome.text);
+  return outcome.value;
+}

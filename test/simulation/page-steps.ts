@@ -1,0 +1,22 @@
+/** Who uses a chat page, and what they do there. */
+export const PAGE_USERS = ['pia', 'quin', 'rob'] as const;
+
+/** Relative frequencies. */
+export const pageSteps = {
+  write: 10,
+  open: 4,
+  reply: 3,
+  'open-thread': 2,
+  edit: 3,
+  react: 3,
+  delete: 1,
+  pin: 1,
+  look: 2,
+  join: 3,
+  leave: 1,
+  remove: 1,
+  add: 1,
+  rename: 1,
+} as const;
+
+export type PageStep = keyof typeof pageSteps;
