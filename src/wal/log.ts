@@ -183,9 +183,9 @@ class DiskLog implements LogStore {
   /** Writes start and entries as one atomic batch, so that acknowledged entries are never partly lost. */
   async writeSalvaged({ start, entries }: RecoveredLog): Promise<void> {
     if (start === null) return;
-    const writes = [this.restart(start, false), this.append({ hardState: null, entries })];
+    const restarted = this.restart(start, false);
     for (const batch of this.#batches) batch.isAtomic = true;
-    await Promise.all(writes);
+    await Promise.all([restarted, this.append({ hardState: null, entries })]);
     this.#recovered = { ...this.#recovered, entries };
   }
 
@@ -250,7 +250,7 @@ class DiskLog implements LogStore {
   /** Returns the batch for the next append. */
   #currentBatch(): WriteBatch {
     const pending = this.#batches.at(-1);
-    if (pending !== undefined && !pending.closed && pending.length < BATCH_BYTES) return pending;
+    if (pending?.closed === false && (pending.isAtomic || pending.length < BATCH_BYTES)) return pending;
     return this.#newBatch(this.#segments.length === 0 || this.#end >= this.#segmentBytes, true);
   }
 

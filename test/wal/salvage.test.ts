@@ -84,3 +84,15 @@ t.test('applied: after a crash during the repair, the log has all its entries or
   );
   t.strictSame([...new Set(await Promise.all(outcomes))], [13, 'DATA_DAMAGED']);
 });
+
+t.test('applied: a repaired log is one batch, however large its start', async (t) => {
+  const disk = new MemoryDisk();
+  const log = await openSmall(disk, 1_000_000);
+  await log.restart(FOUNDING, false);
+  await log.append({ hardState: hardState(1, 1, 1), entries: [entry(1), entry(2)] });
+  await log.seal();
+  const [segment = ''] = disk.files().filter((path) => path !== SEAL);
+  disk.plant(segment, disk.contentOf(segment).fill(0, 0, 4));
+  await (await openCovered(disk, { ...start(1), data: new Uint8Array(5_000_000) })).close();
+  t.match((await openSmall(disk)).recovered, { start: { index: 1 }, entries: [{ index: 2 }] });
+});
