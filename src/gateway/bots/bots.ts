@@ -67,12 +67,12 @@ export class Bots {
 
   start(): void {
     const runner = this.#runner;
-    if (runner === null) return;
     this.#unsubscribe = [
-      this.#engine.onApplied(({ events }) => runner.applied(events)),
-      this.#engine.onLeader((leader) => runner.setLeading(leader === this.#node)),
+      this.#engine.onLeader((leader) => this.streams.setLeader(leader)),
+      this.#engine.onApplied(({ events }) => runner?.applied(events)),
+      this.#engine.onLeader((leader) => runner?.setLeading(leader === this.#node)),
     ];
-    runner.setLeading(this.#engine.status().leader === this.#node);
+    runner?.setLeading(this.#engine.status().leader === this.#node);
   }
 
   alarms(): readonly string[] {

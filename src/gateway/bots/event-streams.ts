@@ -1,6 +1,7 @@
-/** Opens the event streams of this node, limits their number, and closes them when it stops. */
+/** Opens the event streams of this node, limits their number, and closes them when it stops or has no majority. */
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { OutageDetector } from '../connections/outage-detector.ts';
 import { ConcurrencyLimit } from '../http/concurrency-limit.ts';
 import type { Caller } from '../http/http-session.ts';
 import { EventStream, type EventStreamPorts } from './event-stream.ts';
@@ -23,9 +24,19 @@ export class EventStreams {
   readonly #options: EventStreamsOptions;
   readonly #concurrency = new ConcurrencyLimit(limits.eventStreams, limits.eventStreamsPerAccount);
   readonly #open = new Set<EventStream>();
+  readonly #outage: OutageDetector;
 
   constructor(options: EventStreamsOptions) {
     this.#options = options;
+    this.#outage = new OutageDetector(options.clock);
+    // The other nodes may go on, and the heartbeats would hide that from the readers.
+    this.#outage.changes.add((isDown) => {
+      if (isDown) for (const stream of this.#open) stream.close('UNAVAILABLE');
+    });
+  }
+
+  setLeader(leader: number | null): void {
+    this.#outage.observe(leader);
   }
 
   /** To be called after a read barrier. Without a cursor the stream begins now. Throws `CodedError`. */
@@ -65,6 +76,7 @@ export class EventStreams {
   }
 
   stop(): void {
+    this.#outage.stop();
     for (const stream of this.#open) stream.close('GOING_AWAY');
   }
 }

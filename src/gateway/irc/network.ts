@@ -4,13 +4,13 @@ import type { TurnBudget } from '../../base/turn-budget.ts';
 import type { TurnQueue } from '../../base/turn-queue.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Counters } from '../connections/counters.ts';
+import type { OutageDetector } from '../connections/outage-detector.ts';
 import type { Delivery } from '../connections/subscription.ts';
 import type { Policy } from '../requests/policy.ts';
 import type { Service } from '../requests/service.ts';
 import type { DeliveryLeases } from './delivery-leases.ts';
 import type { DeviceCursors } from './device-cursors.ts';
 import type { Directory } from './directory.ts';
-import type { OutageDetector } from './outage-detector.ts';
 
 /** The cluster as an IRC network: what all IRC connections of a node share. */
 export interface Network {

@@ -1,8 +1,10 @@
 import t from 'tap';
 import { WebSocket } from 'ws';
 import { limits } from '../../../src/base/limits.ts';
+import { outageMs } from '../../../src/gateway/connections/outage-detector.ts';
 import { startNodes, type TestNode } from '../../harness/gateway.ts';
 import { NativeClient } from '../../harness/native-client.ts';
+import { VirtualClock } from '../../harness/virtual-clock.ts';
 import { call, join, textOf } from '../api/support/http-caller.ts';
 import { EventReader } from './support/programs.ts';
 
@@ -222,3 +224,23 @@ t.test(
     for (const one of [own, other, yan]) one.close();
   },
 );
+
+t.test('events: a stream outlasts an election, and ends on a node that stays without a leader', async (t) => {
+  const clock = new VirtualClock();
+  const own = await startNodes(1, {}, { clock });
+  t.teardown(own.stop);
+  const [node] = own.nodes as [TestNode];
+  const reader = await EventReader.open(node, await join(node, 'ann'));
+  const bob = await NativeClient.join(node.httpPort, 'bob');
+  node.engine.setLeader(null);
+  await clock.advance(outageMs - 1);
+  node.engine.setLeader(1);
+  await clock.advance(outageMs);
+  await bob.change({ op: 'send', to: 'ann', text: 'hi' });
+  await reader.next('message');
+  bob.close();
+  node.engine.setLeader(null);
+  await clock.advance(outageMs);
+  t.match((await reader.next('closing')).data, { code: 'UNAVAILABLE' });
+  reader.close();
+});

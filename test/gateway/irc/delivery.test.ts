@@ -1,5 +1,6 @@
 /** Replay, device cursors, retries, and clients that do not keep up. */
 import t, { type Test } from 'tap';
+import { outageMs } from '../../../src/gateway/connections/outage-detector.ts';
 import {
   answerMs,
   firstPingMs,
@@ -8,7 +9,6 @@ import {
   postponeMs,
 } from '../../../src/gateway/irc/delivery-probe.ts';
 import { replayMessages } from '../../../src/gateway/irc/history.ts';
-import { outageMs } from '../../../src/gateway/irc/outage-detector.ts';
 import { editDelayMs } from '../../../src/gateway/irc/pending-edits.ts';
 import { retryMs } from '../../../src/gateway/irc/requests.ts';
 import { repeatMs } from '../../../src/gateway/irc/user-notes.ts';
