@@ -425,3 +425,20 @@ t.test('app: the lists are loaded once more after missed events', async (t) => {
   await clock.advance(30_000);
   t.equal(loads(), before + 1);
 });
+
+t.test('app: a new session shows the edits that no session has received', async (t) => {
+  const browser = new Browser();
+  const { cluster, clock } = browser;
+  const app = await browser.loggedIn();
+  cluster.post('bob', 'ann', 'before');
+  await clock.advance(100_000);
+  void app.chat.reader.open('bob');
+  Object.assign(cluster.messages[0] ?? {}, { text: 'edited' });
+  const derived = { id: 'd'.repeat(32), secret: 'e'.repeat(64) };
+  cluster.sessions.set(derived.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
+  browser.loginResult = () => ({ kind: 'logged-in', user: 'ann', session: derived });
+  endSessions(cluster, derived.id);
+  app.sendText({ to: 'bob' }, 'notices the end');
+  await clock.advance(2_000);
+  t.same(messageTexts(app), ['edited']);
+});
