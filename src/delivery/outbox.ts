@@ -25,7 +25,7 @@ export const backlogMessages = 4_096;
 export const stallMs = 1_000;
 /** Replaces `stallMs` until the client has its missed messages. A slow network needs many seconds for a window, on any connection. */
 export const catchUpStallMs = 60_000;
-/** How often a client that has missed hints is checked for room: `taken` reports only that of pushes. */
+/** Poll interval for a client that has missed hints. Replies can fill its connection too, and `taken` does not report when they are sent. */
 export const missedCheckMs = 250;
 const pauseMs = 5;
 
@@ -186,7 +186,7 @@ export class Outbox implements Subscriber {
     this.endPushes();
   }
 
-  /** Hints continue. */
+  /** Stops messages and amendments; hints continue. */
   endPushes(): void {
     this.#isPushing = false;
     this.#stall?.cancel();
@@ -250,7 +250,7 @@ export class Outbox implements Subscriber {
       this.#backlogAt += 1;
       if (push !== undefined && indexOf(push) > this.#position) this.#deliverWaiting(push);
     }
-    // Also for a reader that stays a little behind.
+    // Free delivered events even if the backlog never becomes empty.
     if (this.#backlogAt > this.#waiting()) {
       this.#backlog = this.#backlog.slice(this.#backlogAt);
       this.#backlogAt = 0;

@@ -200,3 +200,11 @@ t.test('sessions: the scopes of a token hold on a connection that was opened bef
   t.match(await changeOnSecond(4, { op: 'create-group', group: 'mine' }), { code: 'SCOPE_MISSING' });
   t.match(await changeOnSecond(5, { op: 'delete', user: 'scoped' }), { code: 'SCOPE_MISSING' });
 });
+
+t.test('sessions: a change that is refused before the login does not use up its number', async (t) => {
+  const client = await NativeClient.greet(one.httpPort, newSession());
+  await client.change({ op: 'register', user: 'hasty', password: 'pw' });
+  t.match(await client.change({ op: 'send', to: 'hasty', text: 'hi' }), { n: 2, code: 'AUTH_REQUIRED' });
+  client.send({ op: 'login', user: 'hasty', password: 'pw', n: 2, low: 2 });
+  t.match(await client.next((frame) => frame.n === 2 && frame.code !== 'AUTH_REQUIRED'), { ok: true });
+});

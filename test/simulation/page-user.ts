@@ -1,8 +1,8 @@
 /** A person at the chat page: runs the page's own code without its views. */
 import type { Random } from '../../src/base/prng.ts';
 import { selectOpen } from '../../src/web/model/app-state.ts';
-import { openKeyValueStore } from '../../src/web/platform/storage.ts';
 import { App } from '../../src/web/session/app.ts';
+import { headlessPorts } from '../harness/headless-page.ts';
 import { digest, hexOf } from './actor.ts';
 import type { ClientNetwork } from './client-network.ts';
 import type { Host } from './host.ts';
@@ -24,7 +24,6 @@ export class PageUser {
   #written = 0;
 
   constructor({ name, host, network, ports, random }: PageUserOptions) {
-    const unreachable = async () => ({ kind: 'unreachable' }) as const;
     this.name = name;
     this.app = App.open(
       {
@@ -34,18 +33,7 @@ export class PageUser {
         dialer: network.dialerOf(host),
         secrets: { hex: (bytes) => hexOf(random, bytes) },
         digest,
-        browserLogin: {
-          register: unreachable,
-          logIn: unreachable,
-          resume: unreachable,
-          logOut: async () => 'unreachable',
-          providers: async () => [],
-        },
-        tab: openKeyValueStore(() => null),
-        browser: openKeyValueStore(() => null),
-        claim: async () => true,
-        notify: () => undefined,
-        push: { subscribe: async () => null, unsubscribe: async () => null },
+        ...headlessPorts({ kind: 'unreachable' }),
       },
       { startsAtLogin: true },
     );

@@ -5,9 +5,9 @@ import { systemDigest } from '../../../src/client/http-caller.ts';
 import { type Client, connect, type Dialer, type ServerAddress } from '../../../src/client/index.ts';
 import { systemSecrets } from '../../../src/client/ws-dialer.ts';
 import { selectOpen } from '../../../src/web/model/app-state.ts';
-import { openKeyValueStore } from '../../../src/web/platform/storage.ts';
 import { App } from '../../../src/web/session/app.ts';
 import type { SessionPorts } from '../../../src/web/session/ports.ts';
+import { headlessPorts } from '../../../test/harness/headless-page.ts';
 import type { Person } from './population.ts';
 
 export interface Member {
@@ -110,7 +110,6 @@ function until({ store }: App, holds: () => boolean): Promise<void> {
 }
 
 function portsOf({ node, dialer, person: { name, session } }: MemberOptions): SessionPorts {
-  const login = async () => ({ kind: 'logged-in', user: name, session }) as const;
   return {
     nodes: [node],
     dialer,
@@ -118,17 +117,6 @@ function portsOf({ node, dialer, person: { name, session } }: MemberOptions): Se
     random: seededRandom(Number.parseInt(systemSecrets.hex(6), 16)),
     secrets: systemSecrets,
     digest: systemDigest,
-    browserLogin: {
-      register: login,
-      logIn: login,
-      resume: login,
-      logOut: async () => 'ended',
-      providers: async () => [],
-    },
-    tab: openKeyValueStore(() => null),
-    browser: openKeyValueStore(() => null),
-    claim: async () => true,
-    notify: () => undefined,
-    push: { subscribe: async () => null, unsubscribe: async () => null },
+    ...headlessPorts({ kind: 'logged-in', user: name, session }),
   };
 }

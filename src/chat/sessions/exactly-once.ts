@@ -1,5 +1,6 @@
 /** Decides whether a request runs. A retry gets the first answer; a request whose answer may have been deleted is refused. */
 
+import type { RecordedAnswer } from '../rows/row-codec.ts';
 import type { EntryMetadata } from '../vocabulary/entry-metadata.ts';
 import type { AccountId, Actor, Numbering, RejectionCode, Result, SessionId } from '../vocabulary/types.ts';
 import type { KeyedAnswers } from './keyed-answers.ts';
@@ -37,11 +38,7 @@ export function admit(
 
   const { fingerprint } = request;
   const recorded = session.answers.get(sequence);
-  if (recorded !== undefined) {
-    return recorded.fingerprint === fingerprint
-      ? { kind: 'answer', result: recorded.result }
-      : refuse('CONFLICT');
-  }
+  if (recorded !== undefined) return { kind: 'answer', result: repeat(recorded, fingerprint) };
   if (session.ended) return refuse('SESSION_EXPIRED');
   sessions.use(session, entry);
   sessions.raiseFloor(session, lowest);
@@ -61,7 +58,7 @@ export function answerWithoutLogin(
   if (session?.secretHash !== numbering.secretHash) return { ok: false, code: 'SESSION_EXPIRED' };
   const recorded = session.answers.get(numbering.sequence);
   if (recorded === undefined) return { ok: false, code: session.ended ? 'SESSION_EXPIRED' : 'AUTH_REQUIRED' };
-  return recorded.fingerprint === fingerprint ? recorded.result : { ok: false, code: 'CONFLICT' };
+  return repeat(recorded, fingerprint);
 }
 
 /** The session of an unnumbered request; null if it has none or the session has ended. */
@@ -87,13 +84,13 @@ export function admitKey(
   entry: EntryMetadata,
 ): KeyAdmission {
   const recorded = answers.answer(account, key, entry.clusterMs);
-  if (recorded !== undefined) {
-    const result: Result =
-      recorded.fingerprint === fingerprint ? recorded.result : { ok: false, code: 'CONFLICT' };
-    return { kind: 'answer', result };
-  }
+  if (recorded !== undefined) return { kind: 'answer', result: repeat(recorded, fingerprint) };
   const error = answers.quotaError(account);
   return error === null ? { kind: 'run' } : { kind: 'answer', result: { ok: false, code: error } };
+}
+
+function repeat(recorded: RecordedAnswer, fingerprint: number): Result {
+  return recorded.fingerprint === fingerprint ? recorded.result : { ok: false, code: 'CONFLICT' };
 }
 
 function refuse(code: RejectionCode): Admission {

@@ -44,7 +44,7 @@ export interface ChatView {
   /** Valid tokens, oldest first. */
   tokensOf(account: AccountId): readonly TokenView[];
   isAdministrator(account: AccountId): boolean;
-  /** Whether a person of an identity provider signs in to it. Visits all such people. */
+  /** Whether the account is linked to an identity provider. Linear in the number of links. */
   hasIdentity(account: AccountId): boolean;
   /** Whether an administrator has disabled it: nobody can log in with it. */
   isDisabled(account: AccountId): boolean;

@@ -68,7 +68,7 @@ export class AccountService {
     return profile === null ? rejection('AUTH_REQUIRED') : receipt({ op: 'profile', ...profile });
   }
 
-  /** A provider's person must not choose an address: its owner's first sign-in would join the account that this person can still enter. */
+  /** Refuses a new address for an account with a company sign-in: the real owner of the address would later sign in to the same account. */
   emailFault({ identity }: ConnectionContext, email: string | null | undefined): Rejection | null {
     const { view } = this.#options;
     if (identity === null || email == null || view.accountByEmail(email)?.id === identity.account)

@@ -51,7 +51,7 @@ export class LoadScheduler {
     if (leader !== null && (this.#hasFailures || nowMs - lostMs >= cutOffMs)) this.connected();
   }
 
-  /** The connection was too slow for them, so the load does not follow at once. */
+  /** Reloads after a delay: the node skipped the events because it or the connection was behind. */
   missedEvents(): void {
     this.#plan(retryMs);
   }

@@ -293,7 +293,7 @@ export class Reader {
     }
   }
 
-  /** After a time in which the page got no amendments of the conversation. */
+  /** For loaded messages whose amendments the page may have missed. An open conversation is loaded again. */
   #discardMessages(id: string): void {
     const known = this.#state.conversations.get(id);
     if (known === undefined || known.window.messages.length === 0) return;
