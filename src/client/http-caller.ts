@@ -2,6 +2,8 @@
 import { createHash } from 'node:crypto';
 import { Agent, type ClientRequest, type IncomingMessage, type RequestOptions, request } from 'node:http';
 import { request as secureRequest } from 'node:https';
+import { attemptOptions, firstError } from '../base/address-attempts.ts';
+import { cachedLookup } from '../base/cached-lookup.ts';
 import { plainTrust, type Trust } from '../tls/trust.ts';
 import { TrustedAgent } from '../tls/trusted-agent.ts';
 import type { Digest, HttpAnswer, HttpCaller, HttpRequest } from './ports.ts';
@@ -14,15 +16,15 @@ const pool = { keepAlive: true, maxSockets: connectionsPerNode, timeout: keepIdl
 export const httpCaller: HttpCaller = callerFor(plainTrust);
 
 /** Uses TLS unless `trust` is plain. */
-export function callerFor(trust: Trust): HttpCaller {
+export function callerFor(trust: Trust, lookup = cachedLookup()): HttpCaller {
   if (trust.kind === 'plain') {
-    const agent = new Agent(pool);
+    const agent = new Agent({ ...pool, lookup });
     return {
       call: (address, httpRequest) =>
         call(address, httpRequest, (options, answered) => request({ ...options, agent }, answered)),
     };
   }
-  const agent = new TrustedAgent(trust, pool);
+  const agent = new TrustedAgent(trust, { ...pool, lookup });
   return {
     call: (address, httpRequest) =>
       call(address, httpRequest, (options, answered) => secureRequest({ ...options, agent }, answered)),
@@ -41,7 +43,7 @@ function call(
     const length = body === undefined ? {} : { 'content-length': String(body.length) };
     const type = body === undefined ? {} : { 'content-type': 'application/octet-stream' };
     const headers = { ...httpRequest.headers, ...type, ...length };
-    const sent = send({ host, port, method, path, headers }, (answer) => {
+    const sent = send({ host, port, method, path, headers, ...attemptOptions(idleMs) }, (answer) => {
       if (httpRequest.receive !== undefined && answer.statusCode === 200) {
         httpRequest
           .receive(answer)
@@ -64,7 +66,7 @@ function call(
       answer.on('aborted', () => reject(new Error('response incomplete')));
     });
     sent.setTimeout(idleMs, () => sent.destroy(new Error('request timed out')));
-    sent.on('error', reject);
+    sent.on('error', (error) => reject(firstError(error)));
     sent.end(body);
   });
 }

@@ -1,4 +1,5 @@
 /** Entry point of the client library. Connects `Client` with the platform. */
+import { cachedLookup } from '../base/cached-lookup.ts';
 import type { Clock } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
 import { type Random, seededRandom } from '../base/prng.ts';
@@ -64,14 +65,15 @@ export function connect(options: ConnectOptions): Client {
   if (nodes.length === 0) throw new CodedError('USAGE', 'no node address given');
   const secrets = options.secrets ?? systemSecrets;
   const trust = trustOf(options);
+  const lookup = cachedLookup();
   return new Client({
     ...options,
     nodes,
     secrets,
     clock: options.clock ?? systemClock,
     random: options.random ?? seededRandom(Number.parseInt(secrets.hex(6), 16)),
-    dialer: options.dialer ?? dialerFor(trust),
-    files: options.files ?? { http: callerFor(trust), digest: systemDigest },
+    dialer: options.dialer ?? dialerFor(trust, lookup),
+    files: options.files ?? { http: callerFor(trust, lookup), digest: systemDigest },
   });
 }
 

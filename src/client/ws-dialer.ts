@@ -2,11 +2,12 @@
 import { randomBytes } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { WebSocket, type ClientOptions as WebSocketOptions } from 'ws';
+import { attemptOptions, firstError } from '../base/address-attempts.ts';
+import { cachedLookup } from '../base/cached-lookup.ts';
 import { isLoopback } from '../base/loopback.ts';
 import { reuseFragments } from '../base/ws-fragments.ts';
-import { type Connected, connectTrusted, type SecureTrust, type Trust } from '../tls/trust.ts';
+import { type Connected, connectTrusted, type SecureTrust, type Target, type Trust } from '../tls/trust.ts';
 import type { Dialer, Secrets, Socket, SocketListener } from './ports.ts';
-import type { ServerAddress } from './server-pool.ts';
 import { timings } from './timings.ts';
 
 /** Replies can be larger than requests, such as a long user list. */
@@ -14,20 +15,20 @@ const incomingFrameBytes = 16 * 1024 * 1024;
 const closeTimeoutMs = 500;
 
 /** Uses TLS unless `trust` is plain. Verifies the server before it sends the upgrade request. */
-export function dialerFor(trust: Trust): Dialer {
-  if (trust.kind === 'plain') return { dial: (address, listener) => dial(address, listener, null) };
+export function dialerFor(trust: Trust, lookup = cachedLookup()): Dialer {
+  if (trust.kind === 'plain')
+    return {
+      dial: (address, listener, reachMs = timings.dialMs) =>
+        dial({ ...address, lookup, ...attemptOptions(reachMs) }, listener, null),
+    };
   return {
     openMs: timings.secureDialMs,
-    dial: (address, listener, reachMs = timings.dialMs) => dialSecure(address, listener, trust, reachMs),
+    dial: (address, listener, reachMs = timings.dialMs) =>
+      dialSecure({ ...address, lookup }, listener, trust, reachMs),
   };
 }
 
-function dialSecure(
-  address: ServerAddress,
-  listener: SocketListener,
-  trust: SecureTrust,
-  reachMs: number,
-): Socket {
+function dialSecure(address: Target, listener: SocketListener, trust: SecureTrust, reachMs: number): Socket {
   let socket: Socket | null = null;
   const connected: Connected = (error, secure) => {
     if (error === null) socket = dial(address, listener, secure);
@@ -42,11 +43,15 @@ function dialSecure(
 }
 
 /** `secure`: the verified connection to use; null for plain text. */
-function dial({ host, port }: ServerAddress, listener: SocketListener, secure: TLSSocket | null): Socket {
+function dial(
+  { host, port, ...connectOptions }: Target,
+  listener: SocketListener,
+  secure: TLSSocket | null,
+): Socket {
   const options: WebSocketOptions = {
     perMessageDeflate: false,
     maxPayload: incomingFrameBytes,
-    ...(secure === null ? {} : { createConnection: () => secure }),
+    ...(secure === null ? connectOptions : { createConnection: () => secure }),
     ...(secure !== null || isLoopback(host) ? { generateMask: noMask } : {}),
   };
   const scheme = secure === null ? 'ws' : 'wss';
@@ -56,7 +61,7 @@ function dial({ host, port }: ServerAddress, listener: SocketListener, secure: T
   socket.on('open', () => listener.opened());
   socket.on('message', (data) => listener.received(String(data)));
   socket.on('error', (error) => {
-    reason = reasonOf(error, secure !== null);
+    reason = reasonOf(firstError(error), secure !== null);
   });
   // `ws` emits `close` after every error.
   socket.on('close', () => listener.closed(reason));

@@ -1,6 +1,6 @@
 /** How clients verify servers before they send data. */
 import { createPublicKey, type KeyObject } from 'node:crypto';
-import { isIP } from 'node:net';
+import { isIP, type LookupFunction } from 'node:net';
 import {
   type ConnectionOptions,
   connect as connectTls,
@@ -8,6 +8,7 @@ import {
   type SecureContext,
   type TLSSocket,
 } from 'node:tls';
+import { attemptOptions, firstError } from '../base/address-attempts.ts';
 import { CodedError } from '../base/errors.ts';
 
 export type Trust =
@@ -43,6 +44,12 @@ export function trustAuthorities(pem: string, name = 'the CA file'): Trust {
 /** `socket` is unusable if there is an error. */
 export type Connected = (error: Error | null, socket: TLSSocket) => void;
 
+export interface Target {
+  readonly host: string;
+  readonly port: number;
+  readonly lookup?: LookupFunction | undefined;
+}
+
 export interface ConnectLimits {
   /** Until the TCP connection is open. */
   readonly reachMs: number;
@@ -57,18 +64,36 @@ const defaultLimits: ConnectLimits = { reachMs: 5_000, handshakeMs: 5_000 };
  * compare with a pinned key. Returns the function that gives up, after which `connected` is not called.
  */
 export function connectTrusted(
-  address: { readonly host: string; readonly port: number },
+  { host, port, lookup }: Target,
   trust: SecureTrust,
   connected: Connected,
-  { reachMs, handshakeMs } = defaultLimits,
+  limits = defaultLimits,
 ): () => void {
-  const { host, port } = address;
-  const name = isIP(host) === 0 ? { servername: host } : {};
+  const isName = isIP(host) === 0;
+  const name = isName ? { servername: host, lookup, ...attemptOptions(limits.reachMs) } : {};
   const socket = connectTls({ host, port, secureContext: contextOf(trust), ...name, ...checksOf(trust) });
   const failed = (error: Error): void => {
     socket.destroy();
-    connected(error, socket);
+    connected(firstError(error), socket);
   };
+  // A lookup has the timeouts of the system's resolver.
+  if (isName) socket.once('lookup', () => enforceLimits(socket, limits));
+  else enforceLimits(socket, limits);
+  socket.once('error', failed);
+  socket.once('secureConnect', () => {
+    socket.off('error', failed);
+    if (isTrusted(socket, trust)) {
+      connected(null, socket);
+      return;
+    }
+    socket.on('error', () => socket.destroy());
+    failed(new Error(`${host}:${port} has another key than the pinned one`));
+  });
+  return () => socket.destroy();
+}
+
+function enforceLimits(socket: TLSSocket, { reachMs, handshakeMs }: ConnectLimits): void {
+  if (socket.destroyed) return;
   const handshakeTimer =
     handshakeMs === null
       ? undefined
@@ -79,22 +104,11 @@ export function connectTrusted(
   // Timers run before I/O: a process that was held up has not seen the connection yet.
   const connectTimer = setTimeout(() => setImmediate(giveUp), reachMs);
   socket.once('connect', () => clearTimeout(connectTimer));
+  socket.once('secureConnect', () => clearTimeout(handshakeTimer));
   socket.once('close', () => {
     clearTimeout(handshakeTimer);
     clearTimeout(connectTimer);
   });
-  socket.once('error', failed);
-  socket.once('secureConnect', () => {
-    clearTimeout(handshakeTimer);
-    socket.off('error', failed);
-    if (isTrusted(socket, trust)) {
-      connected(null, socket);
-      return;
-    }
-    socket.on('error', () => socket.destroy());
-    failed(new Error(`${host}:${port} has another key than the pinned one`));
-  });
-  return () => socket.destroy();
 }
 
 const contexts = new WeakMap<SecureTrust, SecureContext>();

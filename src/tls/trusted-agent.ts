@@ -13,10 +13,10 @@ export class TrustedAgent extends Agent {
   }
 
   override createConnection(
-    { host, port }: ClientRequestArgs,
+    { host, port, lookup }: ClientRequestArgs,
     connected?: (error: Error | null, stream: Duplex) => void,
   ): Duplex | null | undefined {
-    const address = { host: host ?? 'localhost', port: Number(port ?? 443) };
+    const address = { host: host ?? 'localhost', port: Number(port ?? 443), lookup };
     connectTrusted(address, this.#trust, (error, socket) => connected?.(error, socket));
     return undefined;
   }

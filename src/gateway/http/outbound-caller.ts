@@ -6,6 +6,7 @@ import { lookup } from 'node:dns';
 import { type IncomingHttpHeaders, request as plainRequest } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
+import { attemptOptions } from '../../base/address-attempts.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KIB } from '../../base/limits.ts';
 import { type HookAddressRules, isPublicAddress, urlFault } from '../requests/hook-address.ts';
@@ -83,6 +84,7 @@ export class GuardedCaller implements OutboundCaller {
       headers: { ...headers, ...length },
       agent: reusesConnection && this.#pool.agent(isSecure),
       lookup: this.#checkedLookup,
+      ...attemptOptions(timeoutMs),
       signal,
     });
     const timer = this.#clock.after(timeoutMs, () => sent.destroy(new Error('no answer in time')));
