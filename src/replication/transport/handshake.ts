@@ -29,6 +29,8 @@ const helloSchema = Type.Object(
     nonce: Type.String({ pattern: '^[0-9a-f]{32}$' }),
     /** See `channelOf`. If both hellos name the same one, the proofs cover the connection itself, and records need no HMAC. */
     channel: Type.Optional(Type.String({ maxLength: 64 })),
+    /** The sender expects pings on the lanes of a link, and sends them to a peer that does too. */
+    pings: Type.Optional(Type.Boolean()),
   },
   // Later versions may add fields. The proofs cover them, too.
   { additionalProperties: true },

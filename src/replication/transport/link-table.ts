@@ -8,6 +8,9 @@ import type { SecureConnection } from './secure-connection.ts';
 const simultaneousMs = 1_000;
 /** A link that is silent for this time may be dead, so a new disk of the same node may replace it. */
 const silentMs = 2_000;
+/** After this silence of a lane, a new link is dialed. The present one stays until then, since the peer may only be slow. */
+const redialTicks = 3;
+const closeTicks = 15;
 
 export interface LinkTableOptions {
   readonly node: number;
@@ -16,6 +19,7 @@ export interface LinkTableOptions {
   readonly identityOf: (hello: Hello) => PeerIdentity;
   readonly onFrame: (from: PeerIdentity, lane: Lane, frame: Uint8Array) => void;
   readonly onUp: (peer: PeerIdentity) => void;
+  readonly onSilent: (peer: PeerIdentity) => void;
   readonly onDown: (peer: PeerIdentity) => void;
 }
 
@@ -39,6 +43,21 @@ export class LinkTable {
 
   has(node: number): boolean {
     return this.#established.has(node);
+  }
+
+  /** Whether there is a link, and neither of its lanes is silent. */
+  isWorking(node: number): boolean {
+    const known = this.#established.get(node);
+    return known !== undefined && known.link.silentTicks < redialTicks;
+  }
+
+  /** Pings all links. TCP alone needs up to two minutes to resume after an outage, and a quarter of an hour to give up. */
+  tick(): void {
+    for (const { link } of [...this.#established.values()]) {
+      link.tick();
+      if (link.silentTicks === redialTicks) this.#options.onSilent(link.peer);
+      else if (link.silentTicks >= closeTicks) link.close({ flush: false });
+    }
   }
 
   nodes(): Iterable<number> {

@@ -34,6 +34,15 @@ export class PeerLink {
     return this.#state === 'up';
   }
 
+  /** Of the lane that has been silent for longer. */
+  get silentTicks(): number {
+    return Math.max(0, ...Object.values(this.#lanes).map(({ silentTicks }) => silentTicks));
+  }
+
+  tick(): void {
+    for (const connection of Object.values(this.#lanes)) connection.tick();
+  }
+
   join(lane: Lane, connection: SecureConnection): void {
     if (this.#state === 'down' || this.#lanes[lane] !== undefined) {
       connection.destroy();

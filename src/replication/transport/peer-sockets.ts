@@ -5,6 +5,7 @@
 import {
   connect as connectPlain,
   createServer as createPlainServer,
+  isIP,
   type Server,
   type Socket,
 } from 'node:net';
@@ -17,6 +18,7 @@ import {
   type TLSSocket,
   type TlsOptions,
 } from 'node:tls';
+import { cachedLookup } from '../../base/cached-lookup.ts';
 import { portError } from '../../base/port-error.ts';
 import type { PeerMaterial } from '../../tls/material.ts';
 import { namedNode } from '../../tls/node-name.ts';
@@ -48,6 +50,7 @@ export class PeerSockets {
   readonly #server: Server;
   readonly #open = new Set<Socket>();
   readonly #handshakes = new Set<string>();
+  readonly #lookup = cachedLookup();
   /** For dialing. Creating one takes milliseconds, and a lost leader is dialed during the election. */
   #context: SecureContext | null = null;
 
@@ -79,6 +82,11 @@ export class PeerSockets {
     for (const socket of this.#open) socket.destroy();
   }
 
+  /** Resolves the name now, so that it can be dialed while DNS is down. A failure is reported when it is dialed. */
+  prefetch(host: string): void {
+    if (isIP(host) === 0) this.#lookup(host, {}, () => undefined);
+  }
+
   /** Connects to a node, and with TLS checks that its certificate names it. Rejects with `HandshakeError`. */
   dial(
     node: number,
@@ -86,10 +94,11 @@ export class PeerSockets {
     later: (action: () => void) => () => void,
   ): Promise<PeerSocket> {
     const { tls } = this.#options;
+    const target = { host, port, lookup: this.#lookup };
     if (tls === null)
-      return this.#dialled(connectPlain({ host, port, noDelay: true }), 'connect', node, later, () => null);
+      return this.#dialled(connectPlain({ ...target, noDelay: true }), 'connect', node, later, () => null);
     this.#context ??= createSecureContext(optionsOf(tls.current()));
-    return this.#dialTls(connectTls({ host, port, secureContext: this.#context, ...anyName }), node, later);
+    return this.#dialTls(connectTls({ ...target, secureContext: this.#context, ...anyName }), node, later);
   }
 
   #dialTls(socket: TLSSocket, node: number, later: (action: () => void) => () => void): Promise<PeerSocket> {
@@ -110,6 +119,7 @@ export class PeerSockets {
     let refusal: Refusal = 'closed';
     socket.once('error', (error) => {
       if (isCertificateError(error)) refusal = 'bad-certificate';
+      else if ('syscall' in error && error.syscall === 'getaddrinfo') refusal = 'unknown-host';
     });
     await new Promise<void>((resolve, reject) => {
       const cancel = later(() => socket.destroy());

@@ -45,6 +45,8 @@ export function describeRefusal({ refusal, node, detail }: HandshakeError): stri
       return `${who} has no valid certificate of this cluster's authority`;
     case 'other-certificate':
       return `${who} shows the certificate of another node`;
+    case 'unknown-host':
+      return `the host name of node ${node} cannot be resolved`;
     case 'too-many':
       return 'too many connections have not finished their handshake';
     default:

@@ -18,6 +18,8 @@ import {
 export const handshakeMs = 3_000;
 /** How long a refused connection may take to close. */
 const lingerMs = 100;
+/** No other frame is empty. */
+const ping = new Uint8Array(0);
 
 export type Refusal =
   | 'not-a-peer'
@@ -31,6 +33,8 @@ export type Refusal =
   /** The certificate names another node or cluster. */
   | 'other-certificate'
   | 'too-many'
+  /** The host name of a dialed node could not be resolved. */
+  | 'unknown-host'
   | 'closed';
 
 /** A failed handshake. `node` is the peer's unproven claim; `detail` is for messages. */
@@ -219,6 +223,7 @@ export class SecureConnection {
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
   #early: Buffer;
+  #silentTicks = 0;
 
   constructor(socket: Socket, proven: Proven, early: Buffer) {
     const { ours, theirs, secrets, dialed } = proven;
@@ -237,6 +242,17 @@ export class SecureConnection {
     return this.#waitingBytes + this.#socket.writableLength;
   }
 
+  /** Ticks since the last byte arrived. Unlike a time, it does not grow while this process is paused. 0 if the peer sends no pings. */
+  get silentTicks(): number {
+    return this.#silentTicks;
+  }
+
+  tick(): void {
+    if (this.peer.pings !== true) return;
+    this.#silentTicks += 1;
+    if (this.queuedBytes === 0) this.send(ping);
+  }
+
   /** Starts to deliver frames. `onEnd` is called once, with a fault if a record was invalid. */
   open(onFrame: (frame: Uint8Array) => void, onEnd: (fault: FrameFault | null) => void): void {
     let ended = false;
@@ -248,8 +264,9 @@ export class SecureConnection {
     };
     const take = (piece: Buffer): void => {
       if (ended || piece.length === 0) return;
+      this.#silentTicks = 0;
       const fault = this.#opener.take(piece, (frame) => {
-        if (!ended) onFrame(frame);
+        if (!ended && frame.length > 0) onFrame(frame);
       });
       if (fault !== null) end(fault);
     };

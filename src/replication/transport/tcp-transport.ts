@@ -37,6 +37,7 @@ const lostLinkDelayMs = 50;
 /** Delay before the node with the higher number dials. */
 const higherDialDelayMs = 300;
 const dialMs = 2_000;
+const defaultPingMs = 1_000;
 /** How long a refused connection may take to close. */
 const lingerMs = 100;
 /** Maximum number of connections that are not authenticated yet. */
@@ -58,6 +59,8 @@ export interface TransportOptions {
   readonly tls: MaterialSource<PeerMaterial> | null;
   /** Supported versions of frames. Default: those of this program. */
   readonly versions?: VersionRange;
+  /** For tests. The same on all nodes. */
+  readonly pingMs?: number;
   readonly random: Random;
   readonly logger: Logger;
   /** This node's cluster key is wrong: a majority of the nodes has another one. */
@@ -104,6 +107,7 @@ export class TcpTransport implements PeerTransport {
       identityOf: (hello) => this.#versions.identityOf(hello),
       onFrame: (from, lane, frame) => this.#onFrame(from, lane, frame),
       onUp: (peer) => this.#linkUp(peer),
+      onSilent: ({ node }) => this.#linkSilent(node),
       onDown: (peer) => this.#linkDown(peer),
     });
     this.setPeers(options.peers);
@@ -158,6 +162,7 @@ export class TcpTransport implements PeerTransport {
     this.#addressAlarms = servesOtherMachines ? loopbackAlarms(node, host, address) : [];
     for (const alarm of this.#addressAlarms) logger.warn({}, alarm);
     for (const id of this.#peers.ids()) this.#keepDialing(id, 0);
+    this.#keepPinging();
   }
 
   async stop(): Promise<void> {
@@ -232,8 +237,21 @@ export class TcpTransport implements PeerTransport {
 
   #linkUp(peer: PeerIdentity): void {
     this.#keys.confirm();
+    for (const { host } of this.#peers.endpointsOf(peer.node)) this.#sockets.prefetch(host);
     this.#versions.setCompatible(peer.node);
     this.#onLink(peer, true);
+  }
+
+  #keepPinging(): void {
+    const { pingMs = defaultPingMs } = this.#options;
+    if (this.#stopped) return;
+    this.#timers.later(pingMs, () => this.#keepPinging());
+    this.#links.tick();
+  }
+
+  #linkSilent(node: number): void {
+    this.#refusals.log(performance.now(), `silent-${node}`, `node ${node} is silent; dialing it again`);
+    this.#keepDialing(node, 0);
   }
 
   #linkDown(peer: PeerIdentity): void {
@@ -244,9 +262,9 @@ export class TcpTransport implements PeerTransport {
 
   // ---- dialing
 
-  /** Dials until there is a link from either side. */
+  /** Dials until there is a working link from either side. */
   #keepDialing(node: number, failures: number): void {
-    const isWanted = this.#peers.has(node) && !this.#links.has(node);
+    const isWanted = this.#peers.has(node) && !this.#links.isWorking(node);
     if (this.#stopped || !isWanted || this.#dialing.has(node)) return;
     const maxDelayMs = Math.min(redialLastMs, redialFirstMs * 2 ** failures);
     const delayMs = failures === 0 ? 0 : maxDelayMs * (0.5 + this.#options.random.fraction() / 2);
@@ -261,11 +279,13 @@ export class TcpTransport implements PeerTransport {
   }
 
   async #tryLink(node: number): Promise<void> {
-    if (this.#links.has(node)) return;
+    if (this.#links.isWorking(node)) return;
     const id = newLinkId();
     const lanes: SecureConnection[] = [];
     try {
       for (const lane of ['control', 'bulk'] as const) {
+        // The silent link has recovered, or the peer has dialed a new one.
+        if (this.#links.isWorking(node)) throw new HandshakeError('closed', node);
         const connection = await this.#dial(node, lane, id);
         lanes.push(connection);
         this.#links.join({ ...connection.peer, link: id }, lane, 'out', connection);
@@ -323,6 +343,7 @@ export class TcpTransport implements PeerTransport {
         lane: dialed?.lane ?? theirs?.lane ?? 'probe',
         link: dialed?.link ?? theirs?.link ?? newLinkId(),
         nonce: randomBytes(16).toString('hex'),
+        pings: true,
       }),
       accepts: (theirs) =>
         theirs.to === node && theirs.node !== node && (dialed === null || theirs.node === dialed.node),

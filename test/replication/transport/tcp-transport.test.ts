@@ -1,66 +1,12 @@
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import t, { type Test } from 'tap';
-import type { CodedError } from '../../../src/base/errors.ts';
-import { silentLogger } from '../../../src/base/logger.ts';
-import { seededRandom } from '../../../src/base/prng.ts';
-import type { Lane, PeerIdentity } from '../../../src/replication/ports/peer-transport.ts';
+import t from 'tap';
 import { RecordOpener, RecordSealer } from '../../../src/replication/transport/framing.ts';
-import {
-  createTcpTransport,
-  type TcpTransport,
-  type TransportOptions,
-} from '../../../src/replication/transport/tcp-transport.ts';
+import type { TransportOptions } from '../../../src/replication/transport/tcp-transport.ts';
+import { freePorts } from '../../harness/ports.ts';
+import { key, peer } from '../support/transport-peer.ts';
 
-const key = new Uint8Array(32).fill(7);
 const otherKey = new Uint8Array(32).fill(8);
-
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.once('listening', resolve))));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
-}
-
-interface Peer {
-  readonly transport: TcpTransport;
-  readonly frames: { from: PeerIdentity; lane: Lane; text: string }[];
-  readonly links: string[];
-  readonly wrongKeys: CodedError[];
-}
-
-function peer(t: Test, ports: readonly number[], node: number, more: Partial<TransportOptions> = {}): Peer {
-  const found: Peer = {
-    frames: [],
-    links: [],
-    wrongKeys: [],
-    transport: createTcpTransport({
-      cluster: 'test',
-      node,
-      incarnation: 1000 + node,
-      host: '127.0.0.1',
-      port: ports[node - 1] ?? 0,
-      peers: ports
-        .map((peerPort, at) => ({ id: at + 1, host: '127.0.0.1', peerPort }))
-        .filter(({ id }) => id !== node),
-      key,
-      tls: null,
-      random: seededRandom(node),
-      logger: silentLogger,
-      onWrongKey: (error) => found.wrongKeys.push(error),
-      ...more,
-    }),
-  };
-  found.transport.onFrame((from, lane, frame) =>
-    found.frames.push({ from, lane, text: Buffer.from(frame).toString() }),
-  );
-  found.transport.onLink(({ node, incarnation }, up) =>
-    found.links.push(`${node}/${incarnation} ${up ? 'up' : 'down'}`),
-  );
-  t.teardown(() => found.transport.stop());
-  return found;
-}
 
 async function until(what: string, holds: () => boolean): Promise<void> {
   const deadline = performance.now() + 10_000;
