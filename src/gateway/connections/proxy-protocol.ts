@@ -2,8 +2,7 @@
  * The PROXY protocol, versions 1 and 2 (https://www.haproxy.org/download/2.6/doc/proxy-protocol.txt): a TCP proxy names the client in a
  * header before the first byte. Only trusted proxies are believed; clients on the proxy's machine send no header.
  */
-import type { Socket } from 'node:net';
-import { isIP } from 'node:net';
+import { isIP, type Socket, SocketAddress } from 'node:net';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { TrustedProxies } from './trusted-proxies.ts';
 
@@ -61,7 +60,9 @@ function parseBinary(received: Buffer): ProxyHeader {
   }
   if (command === 0x21 && family === 0x21 && addresses.length >= 36) {
     const groups = Array.from({ length: 8 }, (_, at) => addresses.readUInt16BE(2 * at).toString(16));
-    return { kind: 'header', bytes, client: groups.join(':') };
+    // In the form of `remoteAddress`. A dual-stack proxy names its IPv4 clients here too, as `::ffff:192.0.2.9`.
+    const { address } = new SocketAddress({ address: groups.join(':'), family: 'ipv6' });
+    return { kind: 'header', bytes, client: address };
   }
   return { kind: 'header', bytes, client: null };
 }

@@ -50,6 +50,12 @@ t.test('PROXY protocol: parses both versions, and detects partial and invalid he
   }
   const ipv6 = Buffer.from([...signature, 0x21, 0x21, 0, 36, 0x20, 0x01, 0x0d, 0xb8, ...Array(32).fill(1)]);
   t.match(parseProxyHeader(ipv6), { client: '2001:db8:101:101:101:101:101:101' });
+  ipv6.write('00000000000000000000ffffc0000209', 16, 'hex');
+  t.has(
+    parseProxyHeader(ipv6),
+    { client: '::ffff:192.0.2.9' },
+    'IPv4 clients do not share the network ::/64',
+  );
   t.match(parseProxyHeader(Buffer.from('PROXY TCP6 2001:db8::1 ::1 1 2\r\n')), { client: '2001:db8::1' });
   t.match(parseProxyHeader(Buffer.from('PROXY UNKNOWN\r\n')), { kind: 'header', client: null });
   t.match(parseProxyHeader(Buffer.from([...signature, 0x20, 0, 0, 0])), { kind: 'header', client: null });
