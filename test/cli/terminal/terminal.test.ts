@@ -389,3 +389,16 @@ t.test('terminal: takes all input at a password prompt as the password, never as
   t.same(fixture.executed, ['q', '3|ann', 'r text', '']);
   fixture.terminal.quit();
 });
+
+t.test('terminal: a message that arrives while a reply is typed does not redirect it', async (t) => {
+  const { screen, terminal, press, executed } = await startTerminal();
+  terminal.received({ from: 'ann', to: 'me' });
+  for (const keys of ['r', ' between us']) {
+    await press(keys);
+    terminal.received({ from: 'bob', to: '#lobby' });
+  }
+  await press('\r');
+  t.strictSame(executed, ['d|ann|between us']);
+  t.notMatch(screen.text, 'reply to #lobby');
+  terminal.quit();
+});
