@@ -46,8 +46,11 @@ export class PageCopies {
   }
 
   async answer(path: string, request: Request): Promise<Response> {
-    const store = await this.#options.open();
-    const copy = await store.match(path, findByAddress);
+    // The page must also load when the browser's storage is damaged or blocked.
+    const copy = await this.#options
+      .open()
+      .then((store) => store.match(path, findByAddress))
+      .catch(() => undefined);
     // Asset names contain a hash of their content.
     if (path.startsWith(assetPrefix)) return copy ?? this.#options.fetch(request);
     const asked = this.#options.fetch(request);

@@ -116,3 +116,10 @@ t.test('page copies: only pages and their assets are served from copies', async 
   t.equal(kept('/', 'navigate', 'POST'), null);
   t.equal(kept('http://node.example:7302/assets/page-1.js'), null, 'another node');
 });
+
+t.test('page copies: the page comes from the node when the storage fails', async (t) => {
+  const browser = new Browser();
+  browser.store.match = () => Promise.reject(new Error('Unexpected internal error'));
+  t.match(await browser.load(), 'conclave-nodes');
+  t.equal(await browser.load('/assets/page-1.js'), '/assets/page-1.js');
+});
