@@ -21,6 +21,8 @@ export interface MemberStatus {
   readonly voter?: boolean;
   /** A lost disk of this voter still counts in the majority. */
   readonly oldVoter?: boolean;
+  /** Connected with the node that reports. Absent: true. */
+  readonly reachable?: boolean;
   /** HTTP address, if known. */
   readonly http?: { readonly host: string; readonly port: number };
 }
@@ -156,6 +158,7 @@ export function readStatus(value: unknown): NodeStatus | null {
             lag: isNumber(member.lag) ? member.lag : null,
             ...(typeof member.state === 'string' ? { state: member.state } : {}),
             ...(typeof member.voter === 'boolean' ? { voter: member.voter } : {}),
+            ...(member.reachable === false ? { reachable: false } : {}),
             ...(member.oldVoter === true ? { oldVoter: true } : {}),
             ...(typeof member.host === 'string' && isNumber(member.httpPort)
               ? { http: { host: member.host, port: member.httpPort } }

@@ -8,7 +8,8 @@ import { type Arguments, refuseOperands } from '../program/arguments.ts';
 import { inColumns } from '../program/columns.ts';
 import { findConfig } from '../program/places.ts';
 import { factsOf } from './facts.ts';
-import { type Finding, findingsOf } from './findings.ts';
+import { findingsOf } from './findings.ts';
+import type { Finding } from './verdicts.ts';
 
 const exitCodes = { well: 0, wrong: 1, unreachable: 2 } as const;
 

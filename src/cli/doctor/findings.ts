@@ -3,19 +3,7 @@ import { adminCommand } from '../../base/package-files.ts';
 import type { Checkup } from '../../gateway/operations/checkup.ts';
 import { unsafeKeyMode } from '../../tls/material.ts';
 import type { NodeStatus } from '../cluster/status-table.ts';
-
-export type Verdict = 'good' | 'look' | 'wrong';
-
-export interface Finding {
-  /** `look`: no effect yet. `wrong`: something fails, or would with one more failure. */
-  readonly verdict: Verdict;
-  readonly check: string;
-  /** A node, a file or the cluster. */
-  readonly about: string;
-  readonly found: string;
-  /** Null for good findings. */
-  readonly remedy: string | null;
-}
+import { type Finding, good, look, wrong } from './verdicts.ts';
 
 export interface NodeFacts {
   readonly id: number;
@@ -79,6 +67,7 @@ export function findingsOf(facts: ClusterFacts): readonly Finding[] {
     ...configuration(facts),
     ...facts.files.map((file) => fileFinding(file, facts)),
     ...facts.nodes.flatMap((node) => nodeFindings(node, facts)),
+    ...missingLinks(facts),
     ...clusterFindings(facts),
   ];
 }
@@ -257,6 +246,20 @@ function checkupFindings(checkup: Checkup, about: string, { nowMs }: ClusterFact
   ];
 }
 
+/** Two followers work without a link until their leader fails. */
+function missingLinks({ nodes }: ClusterFacts): readonly Finding[] {
+  const statuses = nodes.flatMap(({ status }) => status ?? []);
+  const remedy =
+    'Check the firewall, routes and host names between them: every node needs a link with every other.';
+  return statuses.flatMap(({ id, members }) =>
+    members
+      .filter(
+        (other) => other.reachable === false && other.id > id && statuses.some((up) => up.id === other.id),
+      )
+      .map((other) => wrong('links', `node ${id}`, `not connected with node ${other.id}`, remedy)),
+  );
+}
+
 function clusterFindings(facts: ClusterFacts): readonly Finding[] {
   const about = 'cluster';
   const statuses = facts.nodes.flatMap(({ status }) => (status === null ? [] : [status]));
@@ -382,16 +385,4 @@ function amountOf(ms: number): string {
 
 function megabytes(bytes: number): string {
   return bytes >= 10 * 2 ** 30 ? `${Math.round(bytes / 2 ** 30)} GiB` : `${Math.round(bytes / 2 ** 20)} MiB`;
-}
-
-function good(check: string, about: string, found: string): Finding {
-  return { verdict: 'good', check, about, found, remedy: null };
-}
-
-function look(check: string, about: string, found: string, remedy: string): Finding {
-  return { verdict: 'look', check, about, found, remedy };
-}
-
-function wrong(check: string, about: string, found: string, remedy: string): Finding {
-  return { verdict: 'wrong', check, about, found, remedy };
 }

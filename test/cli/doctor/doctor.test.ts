@@ -1,11 +1,7 @@
 import t from 'tap';
-import type { NodeStatus } from '../../../src/cli/cluster/status-table.ts';
-import {
-  type ClusterFacts,
-  type Finding,
-  findingsOf,
-  type NodeFacts,
-} from '../../../src/cli/doctor/findings.ts';
+import { type NodeStatus, readStatus } from '../../../src/cli/cluster/status-table.ts';
+import { type ClusterFacts, findingsOf, type NodeFacts } from '../../../src/cli/doctor/findings.ts';
+import type { Finding } from '../../../src/cli/doctor/verdicts.ts';
 
 const nowMs = 1_800_000_000_000;
 const dayMs = 86_400_000;
@@ -86,6 +82,11 @@ t.test('doctor: reports each problem with a verdict and a remedy', async (t) => 
       'no answer',
       withNode(3, { status: null, checkup: null }),
       ['answers, node 3: wrong', 'quorum, cluster: wrong'],
+    ],
+    [
+      'followers without a link',
+      withNode(1, { status: readStatus({ ...status(1), members: [{ id: 3, reachable: false }] }) }),
+      ['links, node 1: wrong'],
     ],
     ['closed port', withNode(3, { closedPorts: [{ name: 'peer', port: 7101 }] }), ['ports, node 3: look']],
     ['clock skew', withNode(1, { clockSkewMs: -5_000 }), ['clock, node 1: look']],
