@@ -48,14 +48,15 @@ export class Candidate {
     if (this.#isClosed || this.#link !== null) return;
     const { pool, clock, standby, inUse } = this.#options;
     this.#connectAtMs = null;
-    const link = standby.take();
+    const now = clock.monotonicMs();
+    const active = inUse();
+    const choice = pool.choose(now, active === null ? [] : [active]);
+    // Behind a proxy, a standby connection that is still opening will probably never open.
+    const link = choice?.server.isProxy === true && !standby.isOpen ? null : standby.take();
     if (link !== null) {
       this.#try(link);
       return;
     }
-    const now = clock.monotonicMs();
-    const active = inUse();
-    const choice = pool.choose(now, active === null ? [] : [active]);
     if (choice === undefined) return;
     if (choice.delayMs > 0) this.plan(now + choice.delayMs);
     else this.dial(choice.server);

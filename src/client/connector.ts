@@ -195,14 +195,16 @@ export class Connector {
 
   #activate(link: Link, welcome: Welcome): void {
     const now = this.#clock.monotonicMs();
+    const old = this.#active;
+    // Knows no leader: the old connection serves as well.
+    const isUseless = !this.#needsConnection() && welcome.leader === null;
     this.#pool.identify(link.server, welcome.node);
+    if (isUseless && link.server === old?.server) this.#pool.failed(link.server, now);
+    else this.#pool.connected(link.server);
     this.#pool.learn(welcome.nodes);
-    this.#pool.connected(link.server);
     this.#candidate.welcomed();
     link.welcomed(welcome);
-    const old = this.#active;
-    if (!this.#needsConnection() && welcome.leader === null) {
-      // Knows no leader: the old connection serves as well.
+    if (isUseless) {
       link.close();
       return;
     }
@@ -228,7 +230,7 @@ export class Connector {
     this.#isProbing = false;
     // Without an election, the network may have been slow: a large frame would take as long on every connection.
     if (old.leader === this.#active?.leader) old.recordSilence(now);
-    this.#pool.failed(old.server, now);
+    if (old.server !== this.#active?.server) this.#pool.failed(old.server, now);
     this.#host.status({ kind: 'down', node: old.node ?? 0, reason: 'no answer' });
   }
 
@@ -265,6 +267,7 @@ export class Connector {
     if (wasRotating && leader !== null) {
       // This node serves again, so an idle client need not leave it. The attempt has used up the standby connection.
       if (!this.#host.hasRequests() && !this.#needsConnection()) this.#candidate.take()?.close();
+      if (!link.isClosing) this.#pool.connected(link.server);
       this.#standby.plan();
     }
     if (leader !== null) this.#rotation.leaderElected();
@@ -376,7 +379,7 @@ export class Connector {
   #rotate(active: Link, now: number): void {
     if (this.#candidate.link !== null || !this.#rotation.begin(now)) return;
     const choice = this.#pool.choose(now, [active.server]);
-    if (choice === undefined || choice.server === active.server) return;
+    if (choice === undefined || (choice.server === active.server && !choice.server.isProxy)) return;
     if (this.#standby.server !== null) this.#candidate.connect();
     else if (choice.delayMs === 0) this.#candidate.dial(choice.server);
   }

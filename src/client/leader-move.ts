@@ -45,6 +45,8 @@ export class LeaderMove {
     const server = leader === null ? undefined : this.#options.pool.byId(leader);
     if (server === undefined) return null;
     this.#planAt(Math.max(now + timings.moveRetryMs, server.notBeforeMs));
+    // Behind a proxy, only the standby connection tries other addresses: a candidate that hangs would delay a failover.
+    if (active?.server.isProxy === true && !server.isReached) return null;
     return server.notBeforeMs > now ? null : server;
   }
 

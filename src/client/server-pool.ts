@@ -2,12 +2,18 @@
  * Which node to try next, and when. Pure: the caller passes the time. Knows the addresses given by the user, and those that nodes report.
  */
 import { CodedError } from '../base/errors.ts';
+import { isLoopback } from '../base/loopback.ts';
 import type { Random } from '../base/prng.ts';
 
 /** Address of a node's HTTP port. */
 export interface ServerAddress {
   readonly host: string;
   readonly port: number;
+}
+
+export interface Seed extends ServerAddress {
+  /** The address is a proxy's, and is tried first. Otherwise the client finds that out when it has connected. */
+  readonly isProxy?: boolean;
 }
 
 export interface Member {
@@ -25,6 +31,10 @@ export interface Server {
   readonly failures: number;
   /** Monotonic time before which it must not be dialled. */
   readonly notBeforeMs: number;
+  /** A seed that is no member's own address. Each connection may reach another node, and the members may be out of reach. */
+  readonly isProxy: boolean;
+  /** The last attempt succeeded. */
+  readonly isReached: boolean;
 }
 
 export interface Choice {
@@ -38,11 +48,18 @@ interface Entry {
   id: number | null;
   failures: number;
   notBeforeMs: number;
+  isProxy: boolean;
+  isReached: boolean;
   /** Given by the user: kept even if the cluster does not list it. */
   readonly seed: boolean;
 }
 
 export const backOff = { firstMs: 20, maxMs: 1_000 } as const;
+/** For addresses that fail while a proxy is in use: they usually never work, and browsers delay all WebSockets after many failures. */
+const rareRetry = { firstMs: 4_000, factor: 4, maxMs: 600_000 } as const;
+/** A proxy is tried this often before any address that is not known to work: it may take a while to leave out a dead node. */
+const proxyAttempts = 3;
+
 export const maxServers = 64;
 
 /** Doubles from `firstMs` to `maxMs`, minus up to half at random, so that clients do not return all at once. */
@@ -51,17 +68,23 @@ export function backOffMs(failures: number, random: Random): number {
   return full * (1 - random.fraction() / 2);
 }
 
+/** When the server may be dialled. `inUse`: the server of a connection that works. */
+function nextDialMs({ notBeforeMs, failures }: Server, inUse: Server | null): number {
+  if (inUse?.isProxy !== true || failures === 0) return notBeforeMs;
+  return notBeforeMs + Math.min(rareRetry.maxMs, rareRetry.firstMs * rareRetry.factor ** (failures - 1));
+}
+
 export class ServerPool {
   readonly #random: Random;
   #entries: Entry[];
   #leader: number | null = null;
+  #hasProxyFailedLast = false;
 
-  constructor(seeds: readonly ServerAddress[], random: Random) {
+  constructor(seeds: readonly Seed[], random: Random) {
     this.#random = random;
     this.#entries = [];
-    for (const address of seeds.slice(0, maxServers)) {
-      const entry = { address, id: null, failures: 0, notBeforeMs: 0, seed: true };
-      if (this.#at(address) === undefined) this.#insert(entry);
+    for (const { isProxy = false, ...address } of seeds.slice(0, maxServers)) {
+      if (this.#at(address) === undefined) this.#insert({ address, id: null, seed: true, isProxy });
     }
   }
 
@@ -92,49 +115,72 @@ export class ServerPool {
 
   /**
    * Takes over the members that a node reports. An address that works is kept even if the cluster reports another one for the same
-   * node; one that fails is replaced.
+   * node; one that fails is replaced, but a seed stays in the pool.
    */
   learn(members: readonly Member[]): void {
-    for (const member of members.slice(0, maxServers)) {
-      const address = { host: member.host, port: member.httpPort };
-      const known = this.#entries.find((entry) => entry.id === member.id);
-      if (known !== undefined) {
-        if (known.failures > 0 && !sameAddress(known.address, address)) known.address = address;
-        continue;
-      }
-      const unnamed = this.#at(address);
-      if (unnamed !== undefined) unnamed.id = member.id;
-      else if (this.#entries.length < maxServers)
-        this.#insert({ address, id: member.id, failures: 0, notBeforeMs: 0, seed: false });
-    }
+    for (const member of members.slice(0, maxServers)) this.#learnMember(member);
     const listed = new Set(members.map((member) => member.id));
     this.#entries = this.#entries.filter((entry) => entry.seed || entry.id === null || listed.has(entry.id));
   }
 
+  #learnMember({ id, host, httpPort: port }: Member): void {
+    const address = { host, port };
+    const known = this.#entries.find((entry) => entry.id === id);
+    if (known?.failures === 0) known.isProxy = known.seed && !isSameNode(known.address, address);
+    else if (known !== undefined && (!known.seed || isSameNode(known.address, address)))
+      known.address = address;
+    else {
+      if (known !== undefined) known.id = null;
+      const unnamed = this.#at(address);
+      if (unnamed !== undefined) unnamed.id = id;
+      else if (this.#entries.length < maxServers) this.#insert({ address, id, seed: false, isProxy: false });
+    }
+  }
+
   /**
    * The node to dial: the leader if it may be dialled, else the one with the fewest failures; if none may be dialled yet, the one that may
-   * be soonest. `except` is used only if there is no other. Undefined if the pool is empty.
+   * be soonest. `except` is used only if there is no other, or if it is a proxy. Undefined if the pool is empty.
    */
   choose(nowMs: number, except: readonly Server[] = []): Choice | undefined {
-    const others = this.#entries.filter((entry) => !except.some((server) => this.#entryOf(server) === entry));
-    const candidates = others.length > 0 ? others : this.#entries;
-    const best = candidates.reduce<Entry | undefined>(
-      (chosen, entry) => (chosen === undefined || this.#isBetter(entry, chosen, nowMs) ? entry : chosen),
-      undefined,
+    const others = this.#entries.filter((entry) => !except.includes(entry));
+    const groups = [...this.#groupsWithProxy(others), others, this.#entries];
+    return this.#best(groups.find((group) => group.length > 0) ?? [], nowMs, null);
+  }
+
+  /** Undefined if there is no other address. */
+  chooseStandby(nowMs: number, inUse: Server): Choice | undefined {
+    return this.#best(
+      this.#entries.filter((entry) => entry !== inUse),
+      nowMs,
+      inUse,
     );
-    return best === undefined ? undefined : { server: best, delayMs: Math.max(0, best.notBeforeMs - nowMs) };
+  }
+
+  /** In order of preference; none without a proxy. A proxy that keeps failing gets every second attempt. */
+  #groupsWithProxy(others: readonly Entry[]): readonly Entry[][] {
+    const proxies = this.#entries.filter(({ isProxy }) => isProxy);
+    if (proxies.length === 0) return [];
+    return [
+      others.filter(({ isReached }) => isReached),
+      proxies.filter(({ failures }) => failures < proxyAttempts || !this.#hasProxyFailedLast),
+      others.filter(({ isProxy }) => !isProxy),
+    ];
   }
 
   /** For file transfers: nodes that work first, and the leader after its followers, to keep it free for requests. */
   addressesForBulk(): readonly ServerAddress[] {
-    const weight = (entry: Entry): number =>
-      2 * Math.min(1, entry.failures) + (entry.id !== null && entry.id === this.#leader ? 1 : 0);
-    return [...this.#entries].sort((a, b) => weight(a) - weight(b)).map(({ address }) => address);
+    const weight = (entry: Entry): number => 2 * Math.min(1, entry.failures) + Number(this.#leads(entry));
+    const hasProxy = this.#entries.some(({ isProxy }) => isProxy);
+    return this.#entries
+      .filter(({ isProxy, isReached }) => !hasProxy || isProxy || isReached)
+      .sort((a, b) => weight(a) - weight(b))
+      .map(({ address }) => address);
   }
 
   connected(server: Server): void {
     const entry = this.#entryOf(server);
     if (entry === undefined) return;
+    entry.isReached = true;
     entry.failures = 0;
     entry.notBeforeMs = 0;
   }
@@ -143,28 +189,40 @@ export class ServerPool {
   failed(server: Server, nowMs: number): void {
     const entry = this.#entryOf(server);
     if (entry === undefined) return;
+    this.#hasProxyFailedLast = entry.isProxy;
+    entry.isReached = false;
     entry.failures += 1;
     entry.notBeforeMs = nowMs + backOffMs(entry.failures, this.#random);
-    if (entry.id !== null && entry.id === this.#leader) this.#leader = null;
+    if (this.#leads(entry)) this.#leader = null;
   }
 
-  /** The node is shutting down or full. */
+  /** The node is shutting down or full. A proxy has other nodes. */
   avoid(server: Server, nowMs: number, forMs: number): void {
     const entry = this.#entryOf(server);
-    if (entry !== undefined) entry.notBeforeMs = Math.max(entry.notBeforeMs, nowMs + forMs);
+    if (entry === undefined) return;
+    entry.notBeforeMs = Math.max(entry.notBeforeMs, nowMs + (entry.isProxy ? backOff.firstMs : forMs));
   }
 
   /** At a random position, so that the first and the standby connections of many clients spread over the nodes. */
-  #insert(entry: Entry): void {
+  #insert(fields: Pick<Entry, 'address' | 'id' | 'seed' | 'isProxy'>): void {
+    const entry = { failures: 0, notBeforeMs: 0, isReached: false, ...fields };
     this.#entries.splice(this.#random.below(this.#entries.length + 1), 0, entry);
   }
 
-  #isBetter(a: Entry, b: Entry, nowMs: number): boolean {
-    const [waitA, waitB] = [Math.max(0, a.notBeforeMs - nowMs), Math.max(0, b.notBeforeMs - nowMs)];
-    if (waitA !== waitB) return waitA < waitB;
-    const leads = (entry: Entry): boolean => entry.id !== null && entry.id === this.#leader;
-    if (leads(a) !== leads(b)) return leads(a);
-    return a.failures < b.failures;
+  #best(entries: readonly Entry[], nowMs: number, inUse: Server | null): Choice | undefined {
+    const [best] = entries
+      .map((server) => ({ server, delayMs: Math.max(0, nextDialMs(server, inUse) - nowMs) }))
+      .sort(
+        (a, b) =>
+          a.delayMs - b.delayMs ||
+          Number(this.#leads(b.server)) - Number(this.#leads(a.server)) ||
+          a.server.failures - b.server.failures,
+      );
+    return best;
+  }
+
+  #leads({ id }: Server): boolean {
+    return id !== null && id === this.#leader;
   }
 
   #at(address: ServerAddress): Entry | undefined {
@@ -197,4 +255,9 @@ function parseAddress(text: string): ServerAddress {
 
 export function sameAddress(a: ServerAddress, b: ServerAddress): boolean {
   return a.port === b.port && a.host.toLowerCase() === b.host.toLowerCase();
+}
+
+/** Also true for two names of the loopback interface. */
+export function isSameNode(a: ServerAddress, b: ServerAddress): boolean {
+  return sameAddress(a, b) || (a.port === b.port && isLoopback(a.host) && isLoopback(b.host));
 }

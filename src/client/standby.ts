@@ -31,6 +31,10 @@ export class Standby {
     return this.#link?.server ?? null;
   }
 
+  get isOpen(): boolean {
+    return this.#link?.isOpen === true;
+  }
+
   isLink(link: Link): boolean {
     return link === this.#link;
   }
@@ -104,8 +108,8 @@ export class Standby {
       this.plan(timings.standbyRetryMs);
       return;
     }
-    const choice = pool.choose(now, [inUse]);
-    if (choice === undefined || choice.server === inUse) return;
+    const choice = pool.chooseStandby(now, inUse);
+    if (choice === undefined) return;
     if (choice.delayMs > 0) this.plan(choice.delayMs);
     else if (this.#isPaced && this.#postponements < maxPostponements) void this.#pace(active);
     else {

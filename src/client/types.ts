@@ -6,7 +6,7 @@ import type { NativeEvent } from '../protocol/native.ts';
 import type { ClientRequest } from '../protocol/operations.ts';
 import type { Reply, Success } from '../protocol/requests.ts';
 import type { Dialer, FilePorts, Secrets } from './ports.ts';
-import type { ServerAddress } from './server-pool.ts';
+import type { Seed } from './server-pool.ts';
 import type { StatusListener } from './status.ts';
 
 /** Identifies a session. Store it to resume the session after a restart. */
@@ -18,7 +18,7 @@ export interface Session {
 }
 
 export interface ClientOptions {
-  readonly nodes: readonly ServerAddress[];
+  readonly nodes: readonly Seed[];
   readonly clock: Clock;
   readonly random: Random;
   readonly dialer: Dialer;

@@ -222,6 +222,7 @@ export class Gateway {
       proxies: this.#proxies,
       refusals: this.#edge.service.addresses.refusals,
       origins: () => this.#origins(),
+      proxyOrigins: config.origins,
       greeting: this.#greeting(),
       admit: (address) => this.#edge.admit(address),
       onSlash: (...connection) => this.#lines.openSlash(...connection),

@@ -51,6 +51,7 @@ export interface HttpOptions {
   readonly refusals?: Pick<Refusals, 'note'>;
   /** WebSockets from pages of other origins are refused. */
   readonly origins: () => readonly string[];
+  readonly proxyOrigins?: readonly string[];
   /** Reply to `/` for clients that are not browsers. */
   readonly greeting: string;
   /** Directory of the web pages. Default: where `npm install` builds them. */

@@ -31,6 +31,11 @@ function beforeNextFrame(action: () => void): void {
   setTimeout(once, maxFrameMs);
 }
 
+function readMeta(name: string): string {
+  return document.querySelector<HTMLMetaElement>(`meta[name=${name}]`)?.content ?? '';
+}
+
+const isProxy = readMeta('conclave-proxies').split(' ').includes(location.origin);
 const link = loginLinkIn(location.hash);
 // Keep codes out of the browser's history.
 if (link !== null) history.replaceState(null, '', location.pathname);
@@ -42,10 +47,7 @@ window.addEventListener('hashchange', () => {
 
 const app = App.open(
   {
-    nodes: parseSeeds(
-      ownAddress(location),
-      document.querySelector<HTMLMetaElement>('meta[name=conclave-nodes]')?.content ?? '',
-    ),
+    nodes: parseSeeds({ ...ownAddress(location), isProxy }, readMeta('conclave-nodes')),
     clock: systemClock,
     random: seededRandom(Number.parseInt(browserSecrets.hex(6), 16)),
     dialer: createDialer(isSecure),

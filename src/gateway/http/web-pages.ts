@@ -12,6 +12,8 @@ import { packageFile } from '../../base/package-files.ts';
 export interface PagesOptions {
   /** Origins of the members' own pages. */
   readonly origins: () => readonly string[];
+  /** The configured origins, which belong to proxies. */
+  readonly proxyOrigins?: readonly string[];
   /** For clients that do not accept HTML. */
   readonly greeting: string;
   /** Default: dist/web/ of this checkout. */
@@ -43,7 +45,11 @@ export function addPages(app: FastifyInstance, options: PagesOptions): Pages {
       // A page whose node dies before the first connection knows the other members.
       return reply
         .type('text/html; charset=utf-8')
-        .send(html.replace('{origins}', attribute(origins.join(' '))));
+        .send(
+          html
+            .replace('{origins}', attribute(origins))
+            .replace('{proxies}', attribute(options.proxyOrigins ?? [])),
+        );
     },
   };
   app.get('/', (request, reply) => {
@@ -77,8 +83,8 @@ export function addPages(app: FastifyInstance, options: PagesOptions): Pages {
   return pages;
 }
 
-function attribute(text: string): string {
-  return text.replace(/[&"<>]/g, (character) => `&#${character.charCodeAt(0)};`);
+function attribute(words: readonly string[]): string {
+  return words.join(' ').replace(/[&"<>]/g, (character) => `&#${character.charCodeAt(0)};`);
 }
 
 function wantsPage({ headers }: FastifyRequest): boolean {

@@ -1,8 +1,8 @@
 /** Addresses of the nodes known when the page loads: its own, and those listed in its HTML. */
-import type { ServerAddress } from '../../client/server-pool.ts';
+import type { Seed, ServerAddress } from '../../client/server-pool.ts';
 
 /** `origins`: separated by spaces; a node may appear under several names. Prefers the host name in the page's URL. */
-export function parseSeeds(own: ServerAddress, origins: string): readonly ServerAddress[] {
+export function parseSeeds(own: Seed, origins: string): readonly Seed[] {
   const found = new Map([[nodeKey(own), own]]);
   for (const origin of origins.split(' ')) {
     const url = URL.parse(origin);
