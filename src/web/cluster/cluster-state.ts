@@ -1,11 +1,12 @@
 /** Merges the reports of all nodes into one state of the cluster. Pure. */
-import type { MemberInfo, NodeInfo } from './node-info.ts';
+import { isConnected, type MemberInfo, type NodeInfo } from './node-info.ts';
 
 /** The last report of a node. */
 export interface NodeReport {
   readonly info: NodeInfo;
-  /** Whether it answered the last request. */
+  /** Whether it answered the last request; behind a proxy, also if it is connected with a node that did. */
   readonly isUp: boolean;
+  readonly isProxied?: boolean;
   /** Difference between its clock and the page's. */
   readonly clockAheadMs: number;
 }
@@ -48,10 +49,18 @@ export function mergeReports(reports: ReadonlyMap<number, NodeReport>): ClusterS
   const up = all.filter(({ isUp }) => isUp).map(({ info }) => info);
   const latest = latestOf(up.length > 0 ? up : all.map(({ info }) => info));
   if (latest === null) return null;
-  const leader = leaderOf(up);
+  // A proxy may never pass a request to some nodes.
+  const seesOthers = up.length > 0 && reports.get(latest.id)?.isProxied === true;
+  const isUp = (id: number): boolean => reports.get(id)?.isUp ?? (seesOthers && isConnected(latest, id));
+  const leader = leaderOf(up, isUp);
   const leaderInfo = leader === null ? undefined : reports.get(leader)?.info;
   const nodes = membersOf(latest, reports).map((member) =>
-    statusOf(member, reports.get(member.id), leader, leaderInfo),
+    statusOf(
+      member,
+      { info: reports.get(member.id)?.info ?? null, isUp: isUp(member.id) },
+      leader,
+      leaderInfo,
+    ),
   );
   const voters = nodes.filter(({ isVoter }) => isVoter);
   const votersUp = voters.filter(({ isUp }) => isUp).length;
@@ -80,12 +89,12 @@ function latestOf(reports: readonly NodeInfo[]): NodeInfo | null {
 }
 
 /** The node that reports itself as leader, else the one that the others name, if it is up. */
-function leaderOf(up: readonly NodeInfo[]): number | null {
+function leaderOf(up: readonly NodeInfo[], isUp: (node: number) => boolean): number | null {
   const leading = latestOf(up.filter(({ role }) => role === 'leader'));
   const naming = latestOf(up.filter(({ leader }) => leader !== null));
   if (leading !== null && leading.term >= (naming?.term ?? 0)) return leading.id;
   const named = naming?.leader ?? null;
-  return up.some(({ id }) => id === named) ? named : null;
+  return named !== null && isUp(named) ? named : null;
 }
 
 /** Members according to the latest report, plus nodes that are up but are not members. */
@@ -100,18 +109,19 @@ function membersOf(latest: NodeInfo, reports: ReadonlyMap<number, NodeReport>): 
 
 function statusOf(
   member: MemberInfo,
-  report: NodeReport | undefined,
+  { info, isUp }: Pick<NodeStatus, 'info' | 'isUp'>,
   leader: number | null,
   leaderInfo: NodeInfo | undefined,
 ): NodeStatus {
   const { id, host, httpPort, voter: isVoter } = member;
   const lag = leaderInfo?.members.find((known) => known.id === id)?.lag ?? null;
-  const common = { id, host, httpPort, isVoter, info: report?.info ?? null };
-  if (report?.isUp !== true) {
+  const common = { id, host, httpPort, isVoter, info };
+  if (!isUp) {
     const state = member.state === 'expected' ? 'expected' : 'down';
     return { ...common, isUp: false, state, lag: null };
   }
+  const role = id === leader ? 'leader' : (info?.role ?? (isVoter ? 'follower' : 'learner'));
   // A deposed leader reports itself as leader until it learns of the new term.
-  const state = report.info.role === 'leader' && id !== leader ? 'candidate' : report.info.role;
+  const state = role === 'leader' && id !== leader ? 'candidate' : role;
   return { ...common, isUp: true, state, lag: id === leader ? null : lag };
 }

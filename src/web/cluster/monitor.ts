@@ -1,9 +1,9 @@
 /** Polls all nodes and keeps their last reports. */
 import type { Clock } from '../../base/clock.ts';
-import type { ServerAddress } from '../../client/server-pool.ts';
+import { isSameNode, type ServerAddress } from '../../client/server-pool.ts';
 import type { AdminClient, NodeReply } from './admin-client.ts';
 import type { NodeReport } from './cluster-state.ts';
-import { type AdminAction, type NodeInfo, readActions, readNode } from './node-info.ts';
+import { type AdminAction, isConnected, type NodeInfo, readActions, readNode } from './node-info.ts';
 
 export interface MonitorState {
   readonly reports: ReadonlyMap<number, NodeReport>;
@@ -20,6 +20,8 @@ const busyMs = 200;
 const changeMs = 6_000;
 /** Polls between two reads of the action log. */
 const pollsPerLog = 5;
+/** A single poll can fail because the proxy has tried a dead node. */
+const maxProxyMisses = 3;
 
 export class ClusterMonitor {
   readonly #client: AdminClient;
@@ -28,6 +30,11 @@ export class ClusterMonitor {
   /** Polled until one reports the members. */
   readonly #seeds: readonly ServerAddress[];
   readonly #addresses = new Map<number, ServerAddress>();
+  /** Seeds that are no member's own address. Any node may answer there. */
+  readonly #proxies = new Set<ServerAddress>();
+  /** Nodes that have answered at their own address. Whether the others are up is learned through a proxy. */
+  readonly #direct = new Set<number>();
+  #proxyMisses = 0;
   /** Shortest round trip to each node, used to estimate its clock. */
   readonly #roundTripMs = new Map<number, number>();
   #state: MonitorState = { reports: new Map(), actions: [], access: 'unknown' };
@@ -66,7 +73,9 @@ export class ClusterMonitor {
   reachableNodes(last?: number): readonly ServerAddress[] {
     const up = [...this.#state.reports.values()].filter(({ isUp }) => isUp).map(({ info }) => info);
     const rank = ({ id, role }: NodeInfo): number => (id === last ? 2 : role === 'leader' ? 0 : 1);
-    return up.sort((a, b) => rank(a) - rank(b)).flatMap(({ id }) => this.addressOf(id) ?? []);
+    return up
+      .sort((a, b) => rank(a) - rank(b))
+      .flatMap(({ id }) => (this.#direct.has(id) ? (this.addressOf(id) ?? []) : [...this.#proxies]));
   }
 
   addressOf(node: number): ServerAddress | null {
@@ -96,8 +105,10 @@ export class ClusterMonitor {
   }
 
   async #pollAll(): Promise<void> {
-    const addresses = this.#addresses.size === 0 ? this.#seeds : [...this.#addresses.values()];
-    await Promise.all(addresses.map((address) => this.#pollNode(address)));
+    const addresses =
+      this.#addresses.size === 0 ? this.#seeds : [...this.#addresses.values(), ...this.#proxies];
+    const answers = await Promise.all(addresses.map((address) => this.#pollNode(address)));
+    this.#updateProxied(answers.filter((info) => info !== null));
     const summary = [...this.#state.reports.values()]
       .map(({ info, isUp }) => `${info.id} ${isUp} ${info.term} ${info.leader}`)
       .join();
@@ -106,18 +117,41 @@ export class ClusterMonitor {
     this.#notify();
   }
 
-  async #pollNode(address: ServerAddress): Promise<void> {
+  async #pollNode(address: ServerAddress): Promise<NodeInfo | null> {
     const startedMs = this.#clock.monotonicMs();
     const reply = await this.#client.get(address, '/api/v1/admin/cluster');
     const tookMs = this.#clock.monotonicMs() - startedMs;
     const node = reply?.status === 200 ? readNode(reply.value) : null;
     if (node !== null) this.#received(node, address, tookMs);
     else this.#failed(address, reply);
+    return node;
+  }
+
+  /** Nodes behind a proxy that did not answer this poll are up if one that did is connected with them. */
+  #updateProxied(answers: readonly NodeInfo[]): void {
+    this.#proxyMisses = answers.length === 0 ? this.#proxyMisses + 1 : 0;
+    if (answers.length === 0 && this.#proxyMisses < maxProxyMisses) return;
+    const reports = new Map(this.#state.reports);
+    for (const [id, report] of reports) {
+      if (this.#direct.has(id) || answers.some((info) => info.id === id)) continue;
+      reports.set(id, { ...report, isUp: answers.some((info) => isConnected(info, id)) });
+    }
+    this.#set({ reports });
   }
 
   #received(info: NodeInfo, address: ServerAddress, tookMs: number): void {
     const { id, members, nowMs } = info;
-    this.#addresses.set(id, address);
+    const own = members.find((member) => member.id === id);
+    if (
+      own !== undefined &&
+      this.#seeds.includes(address) &&
+      !isSameNode(address, { host: own.host, port: own.httpPort })
+    ) {
+      this.#proxies.add(address);
+    } else {
+      this.#addresses.set(id, address);
+      this.#direct.add(id);
+    }
     for (const member of members) {
       if (this.#addresses.has(member.id)) continue;
       this.#addresses.set(member.id, { host: member.host, port: member.httpPort });
@@ -128,7 +162,12 @@ export class ClusterMonitor {
     if (isFaster) this.#roundTripMs.set(id, tookMs);
     const clockAheadMs = isFaster ? nowMs - (this.#clock.wallMs() - tookMs / 2) : before.clockAheadMs;
     this.#set({
-      reports: new Map(this.#state.reports).set(id, { info, isUp: true, clockAheadMs }),
+      reports: new Map(this.#state.reports).set(id, {
+        info,
+        isUp: true,
+        clockAheadMs,
+        isProxied: !this.#direct.has(id),
+      }),
       access: 'open',
     });
   }
@@ -138,7 +177,7 @@ export class ClusterMonitor {
     if (reply?.status === 403) this.#set({ access: 'denied' });
     for (const [id, known] of this.#addresses) {
       const report = this.#state.reports.get(id);
-      if (known !== address || report === undefined) continue;
+      if (known !== address || report === undefined || !this.#direct.has(id)) continue;
       // The node is up, but without a majority it cannot check the session.
       const hasNoMajority = reply?.status === 503;
       const info: NodeInfo = hasNoMajority

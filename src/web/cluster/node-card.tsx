@@ -26,7 +26,9 @@ export function NodeCard({ node, cluster, texts, onCommand }: Props): JSX.Elemen
             {host}:{httpPort}
           </span>
         </header>
-        {node.isUp ? null : <p class="quiet">{info === null ? texts.noData : texts.lastKnown}</p>}
+        {node.isUp && info !== null ? null : (
+          <p class="quiet">{info === null ? texts.noData : texts.lastKnown}</p>
+        )}
         {info === null ? null : <Metrics node={node} info={info} cluster={cluster} texts={texts} />}
         {info !== null && node.isUp && info.alarms.length > 0 ? (
           <ul class="alarms" aria-label={texts.alarms}>

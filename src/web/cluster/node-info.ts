@@ -9,6 +9,8 @@ export interface MemberInfo {
   readonly promoted: boolean;
   /** Entries behind the leader; null except on the leader. */
   readonly lag: number | null;
+  /** Connected with the node that reports. */
+  readonly reachable?: boolean;
 }
 
 export type NodeEvent =
@@ -48,6 +50,10 @@ export interface AdminAction {
   readonly beganMs: number;
   readonly outcome: string | null;
   readonly times: number;
+}
+
+export function isConnected({ members }: NodeInfo, node: number): boolean {
+  return members.some(({ id, reachable }) => id === node && reachable === true);
 }
 
 /** Null if malformed, such as from another program or an older version. */

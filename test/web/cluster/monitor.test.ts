@@ -2,6 +2,7 @@
 import t from 'tap';
 import type { ServerAddress } from '../../../src/client/server-pool.ts';
 import type { AdminClient, NodeReply } from '../../../src/web/cluster/admin-client.ts';
+import { mergeReports } from '../../../src/web/cluster/cluster-state.ts';
 import { runCommand } from '../../../src/web/cluster/commands.ts';
 import { ClusterMonitor } from '../../../src/web/cluster/monitor.ts';
 import type { NodeInfo } from '../../../src/web/cluster/node-info.ts';
@@ -140,3 +141,30 @@ t.test(
     t.match(nodes.asked.at(-1), /^3 .*kill/, 'no other node can execute it');
   },
 );
+
+t.test('monitor: behind a proxy, a node is up while the one that answers is connected with it', async (t) => {
+  const nodes = new FakeNodes();
+  nodes.says.clear();
+  const proxy = { host: 'proxy', port: 443 };
+  const monitor = new ClusterMonitor(nodes, [proxy], new VirtualClock());
+  const states = () => mergeReports(monitor.state.reports)?.nodes.map(({ state }) => state);
+  const answer = async (id: number, dead = 0): Promise<void> => {
+    const members = info(id).members.map((member) => ({ ...member, reachable: member.id !== dead }));
+    nodes.says.set(proxy.port, { status: 200, value: { ...info(id), members } });
+    await monitor.poll();
+  };
+  for (const id of [2, 3, 1]) {
+    await answer(id);
+    t.same(states(), ['leader', 'follower', 'follower']);
+  }
+  await answer(2, 3);
+  t.same(states(), ['leader', 'follower', 'down']);
+  t.same(monitor.reachableNodes(), [proxy, proxy]);
+
+  nodes.says.clear();
+  await monitor.poll();
+  t.same(states(), ['leader', 'follower', 'down'], 'one failed poll changes nothing');
+  await monitor.poll();
+  await monitor.poll();
+  t.same(states(), ['down', 'down', 'down']);
+});
