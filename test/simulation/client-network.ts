@@ -18,6 +18,9 @@ export type Delay = Pick<ClientPath, 'leastMs' | 'spreadMs'>;
 
 export const defaultDelay: Delay = { leastMs: 0.2, spreadMs: 1 };
 
+const proxyPort = 443;
+const firewallPort = 0;
+
 /** An HTTP request that a node is handling. */
 interface OpenCall {
   readonly node: Host;
@@ -32,10 +35,25 @@ export class ClientNetwork {
   readonly #paths = new Map<number, ClientPath>();
   readonly #connections = new Set<Connection>();
   readonly #calls = new Set<OpenCall>();
+  #proxied: readonly number[] | null = null;
 
   constructor(world: World, random: Random) {
     this.#world = world;
     this.#random = random;
+  }
+
+  /** From now on, these ports are reached only through the returned one, at random and without health checks. */
+  addProxy(ports: readonly number[]): number {
+    this.#proxied = ports;
+    this.silence(firewallPort);
+    return proxyPort;
+  }
+
+  #route(port: number): number {
+    if (this.#proxied === null) return port;
+    return port === proxyPort
+      ? (this.#proxied[this.#random.below(this.#proxied.length)] ?? port)
+      : firewallPort;
   }
 
   listen(port: number, listening: Listener): void {
@@ -92,7 +110,7 @@ export class ClientNetwork {
   }
 
   dialerOf(client: Host): Dialer {
-    return { dial: ({ port }, listener) => this.#dial(client, port, listener) };
+    return { dial: ({ port }, listener) => this.#dial(client, this.#route(port), listener) };
   }
 
   #dial(client: Host, port: number, listener: SocketListener): ReturnType<Dialer['dial']> {
@@ -127,7 +145,7 @@ export class ClientNetwork {
         new Promise((resolve, reject) => {
           const fail = (reason: string): void => reject(new Error(reason));
           const idle = this.#world.after(request.idleMs, 'client', client, () => fail('no answer'));
-          this.#call(client, port, request, {
+          this.#call(client, this.#route(port), request, {
             fail,
             answered: (answer) => {
               idle.cancel();

@@ -19,6 +19,7 @@ export const profileNames = [
   'files',
   'crowd',
   'pages',
+  'proxy',
   'everything',
 ] as const;
 export type ProfileName = (typeof profileNames)[number];
@@ -42,6 +43,8 @@ export interface Profile {
   readonly isCrowded?: true;
   /** People also use the chat page. */
   readonly hasPages?: true;
+  /** Clients reach the nodes only through a proxy. */
+  readonly hasProxy?: true;
   /** Runs `MajorityWatch`. */
   readonly watchesMajority?: true;
 }
@@ -152,6 +155,7 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
   /** Events are deferred or delivered in slices, and clients are patient. */
   crowd: { faults: all, pick: 0.5, everyMs: 3_500, amends: true, marksRead: true, isCrowded: true },
   pages: { faults: all, pick: 0.5, everyMs: 3_500, hasPages: true },
+  proxy: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true, hasProxy: true },
   everything: { faults: all, pick: 0.5, everyMs: 3_500 },
 };
 

@@ -90,7 +90,8 @@ export class Run {
       onDiscarded: () => this.happened.add('states given up'),
     };
     this.cluster = new SimulatedCluster({ environment, random: stream(9), events: this.happened });
-    const ports = ids.map((id) => this.cluster.portOf(id));
+    const nodePorts = ids.map((id) => this.cluster.portOf(id));
+    const ports = profiles[plan.profile].hasProxy === true ? [clients.addProxy(nodePorts)] : nodePorts;
     const names = [...USERS.slice(0, plan.users), ...CONTENDERS.slice(0, plan.contenders)];
     this.actors = names.map((name, i) => {
       const { records } = this;
