@@ -64,9 +64,10 @@ export class Candidate {
 
   /** In a crowd, waits longer with each failure. */
   connectAfter(failures: number): void {
-    const { clock, random } = this.#options;
+    const { pool, standby, clock, random } = this.#options;
+    const isProxied = !standby.isOpen && pool.hasProxy;
     if (this.crowd === 0 || failures === 0) this.connect();
-    else this.plan(clock.monotonicMs() + returnDelayMs(this.crowd, failures, random));
+    else this.plan(clock.monotonicMs() + returnDelayMs(this.crowd, failures, isProxied, random));
   }
 
   /** A client whose user writes during a failover goes ahead of the idle crowd, once: all readers of the message wait for it. */

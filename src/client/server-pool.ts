@@ -92,6 +92,10 @@ export class ServerPool {
     return this.#entries;
   }
 
+  get hasProxy(): boolean {
+    return this.#entries.some(({ isProxy }) => isProxy);
+  }
+
   get leader(): number | null {
     return this.#leader;
   }
@@ -170,9 +174,8 @@ export class ServerPool {
   /** For file transfers: nodes that work first, and the leader after its followers, to keep it free for requests. */
   addressesForBulk(): readonly ServerAddress[] {
     const weight = (entry: Entry): number => 2 * Math.min(1, entry.failures) + Number(this.#leads(entry));
-    const hasProxy = this.#entries.some(({ isProxy }) => isProxy);
     return this.#entries
-      .filter(({ isProxy, isReached }) => !hasProxy || isProxy || isReached)
+      .filter(({ isProxy, isReached }) => !this.hasProxy || isProxy || isReached)
       .sort((a, b) => weight(a) - weight(b))
       .map(({ address }) => address);
   }

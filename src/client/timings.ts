@@ -51,9 +51,9 @@ export const timings = {
   /**
    * For each connection of a crowded node. Timeouts are longer by `slack`, since clients that give up a busy node add handshakes to its
    * work. Standby connections open, and postponed work is tried again, after `pause` and within `spread`. After the loss of the node, idle
-   * clients come back within `return`, and subscribe to presence again after one to two times `watch`.
+   * clients come back within `return` or `proxyReturn`, and subscribe to presence again after one to two times `watch`.
    */
-  perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25, watch: 1 },
+  perConnectionMs: { slack: 1, pause: 1.5, spread: 10, return: 0.25, proxyReturn: 2, watch: 1 },
   /** Share of `slack` for a client that waits for an answer. */
   busySlackShare: 0.1,
   /** Multiple of `slack` for `silentMs`, which counts from the ping: above 1, since an idle client waits that long for the pong. */
@@ -65,9 +65,14 @@ export const timings = {
 /** Work is postponed for congestion at most this often, since a node may stay overloaded. */
 export const maxPostponements = 8;
 
-/** A crowd that arrives at once holds up the election and the heartbeats of the remaining nodes. */
-export function returnDelayMs(crowd: number, failures: number, random: Random): number {
-  return crowd * Math.min(failures, 8) * timings.perConnectionMs.return * (0.1 + 0.9 * random.fraction());
+/**
+ * A crowd that arrives at once holds up the election and the heartbeats of the remaining nodes. Behind a proxy there are no
+ * standby connections, and handshakes that queue until they time out would be repeated.
+ */
+export function returnDelayMs(crowd: number, failures: number, isProxied: boolean, random: Random): number {
+  const { return: directMs, proxyReturn: proxiedMs } = timings.perConnectionMs;
+  const eachMs = isProxied ? Math.min(failures, 2) * proxiedMs : Math.min(failures, 8) * directMs;
+  return crowd * eachMs * (0.1 + 0.9 * random.fraction());
 }
 
 /** While a crowd returns, presence events would add load and only report that everybody leaves and comes back. */

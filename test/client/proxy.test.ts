@@ -74,6 +74,19 @@ t.test('proxy: the client leaves a node that knows no leader', async (t) => {
   t.equal(client.node, 3);
 });
 
+t.test(
+  'proxy: an idle client of a crowd waits longer than with a standby, until its user writes',
+  async (t) => {
+    const { clock, cluster, client, isServedWithin } = await start(t);
+    cluster.tellUser('ann', { ev: 'load', connections: 8_000 });
+    await clock.advance(10);
+    cluster.breakUser('ann');
+    await clock.advance(2_100);
+    t.equal(client.node, null);
+    t.ok(await isServedWithin(100));
+  },
+);
+
 t.test('proxy: addresses that do not work are dialled rarely', async (t) => {
   const { clock, network } = await start(t);
   await clock.advance(600_000);
