@@ -15,7 +15,8 @@ export function backupName(nowMs: number): string {
 /** Removes all but the newest `keep`, and what interrupted backups have left. Other files stay. Returns the removed names. */
 export async function removeOldBackups(directory: string, keep: number, nowMs: number): Promise<string[]> {
   const own = (await readdir(directory)).filter((name) => pattern.test(name)).sort();
-  const whole = own.filter((name) => !name.endsWith('.part'));
+  // Names from a clock that was ahead must not displace the new backup.
+  const whole = own.filter((name) => !name.endsWith('.part') && name <= backupName(nowMs));
   const removed = whole.slice(0, Math.max(0, whole.length - keep));
   for (const name of own.filter((each) => each.endsWith('.part'))) {
     const { mtimeMs } = await stat(join(directory, name));

@@ -21,3 +21,9 @@ t.test('rotation: the newest backups stay, and everything that is none', async (
   t.strictSame((await readdir(directory)).sort(), [...days.slice(0, 3), ...others, current].sort());
   t.strictSame(await removeOldBackups(directory, 3, nowMs), [], 'nothing is left to remove');
 });
+
+t.test('rotation: backups dated in the future do not displace the new one', async (t) => {
+  const names = [-1, 0, 400].map((days) => backupName(nowMs + days * dayMs));
+  const directory = t.testdir(Object.fromEntries(names.map((name) => [name, 'x'])));
+  t.strictSame(await removeOldBackups(directory, 1, nowMs), names.slice(0, 1));
+});
