@@ -75,16 +75,29 @@ export class OperatorClient {
     return outcome ?? this.#unreachable();
   }
 
-  /** Streams a long answer from the first node that gives one. Null: complete. */
+  /**
+   * Streams a long answer from the first node that gives one. Null: complete. `canRestart`: after an answer broke off, `receive` can begin
+   * again with that of another node. It cannot if it has written to a pipe.
+   */
   async read(
     path: string,
     receive: (pieces: AsyncIterable<Uint8Array>) => Promise<void>,
+    { canRestart = false } = {},
   ): Promise<Exclude<Answer, { kind: 'done' }> | null> {
     const request = { method: 'GET', path } as const;
     let refusal: Exclude<Answer, { kind: 'done' }> | null = null;
     for await (const node of this.#nodesFor(request)) {
-      const answer = await this.#askNode(node, request, receive);
+      let hasBegun = false;
+      const answer = await this.#askNode(node, request, (pieces) => {
+        hasBegun = true;
+        return receive(pieces);
+      });
       if (answer.kind === 'done') return null;
+      if (hasBegun && !canRestart)
+        return {
+          kind: 'unreachable',
+          text: `${answer.text}. The output is incomplete: run the command again.`,
+        };
       refusal = answer;
     }
     return refusal ?? this.#unreachable();

@@ -87,7 +87,7 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
   if (made)
     printNote(`Created ${place.path}. Keep a copy on another machine: the backup cannot be read without it.`);
   const done: BackupSummary[] = [];
-  const failure = await readRecords(args, async (pieces) => {
+  const failure = await readRecords(args, target, async (pieces) => {
     const content = checked(measured(pieces, workBar('backup'), null), (summary) => done.push(summary));
     const file = encryptBackup(content, head, find);
     if (target === standard) await pipeline(Readable.from(file), process.stdout, { end: false });
@@ -108,10 +108,12 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
 /** From a running cluster, or from the directory of a stopped node. Null: complete. */
 async function readRecords(
   args: Arguments,
+  target: string,
   receive: (pieces: AsyncIterable<Uint8Array>) => Promise<void>,
 ): ReturnType<OperatorClient['read']> {
   const directory = args.text('survivor');
-  if (directory === undefined) return (await operatorClient(args)).read('/admin/backup', receive);
+  if (directory === undefined)
+    return (await operatorClient(args)).read('/admin/backup', receive, { canRestart: target !== standard });
   const survivor = await openSurvivor(resolve(directory), systemClock);
   try {
     await receive(survivor.records);

@@ -19,7 +19,8 @@ export async function exportChat(args: Arguments, operands: readonly string[]): 
   // A JSON database cannot hold files.
   const withFiles = !args.has('without-files') && !args.has('json-database');
   let unreadable = 0;
-  const failure = await client.read(`/admin/export?files=${withFiles ? 'yes' : 'no'}`, async (pieces) => {
+  const write = async (pieces: AsyncIterable<Uint8Array>): Promise<void> => {
+    unreadable = 0;
     const lines = counted(
       exportLines(decodeStream(measured(pieces, workBar('export'), null), 'utf-8'), 'export'),
       ({ kind }) => {
@@ -30,7 +31,9 @@ export async function exportChat(args: Arguments, operands: readonly string[]): 
     // The export contains password hashes.
     if (file !== undefined) await writeWhole(file, text);
     else await pipeline(Readable.from(text, { objectMode: false }), process.stdout, { end: false });
-  });
+  };
+  const path = `/admin/export?files=${withFiles ? 'yes' : 'no'}`;
+  const failure = await client.read(path, write, { canRestart: file !== undefined });
   if (failure !== null) return printFailure(failure, args);
   if (unreadable > 0) {
     printNote(

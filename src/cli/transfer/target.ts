@@ -43,11 +43,12 @@ export class ClusterTarget implements Target {
 
   async directory(): Promise<readonly DirectoryLine[]> {
     let lines: DirectoryLine[] = [];
-    const failure = await this.#client.read('/admin/import/directory', async (pieces) => {
+    const collect = async (pieces: AsyncIterable<Uint8Array>): Promise<void> => {
       lines = [];
       for await (const { text } of textLines(decodeStream(pieces, 'utf-8'), 'directory'))
         lines.push(JSON.parse(text));
-    });
+    };
+    const failure = await this.#client.read('/admin/import/directory', collect, { canRestart: true });
     if (failure !== null) throw new ImportStopped(failure);
     this.#wasReached = true;
     return lines;

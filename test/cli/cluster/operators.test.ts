@@ -1,6 +1,7 @@
 /** The admin command: which node it asks, how it classifies failures, and how it shows members. */
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import t, { type Test } from 'tap';
 import {
   formatMembers,
@@ -21,12 +22,6 @@ interface FakeNode {
 }
 
 type Answer = (response: ServerResponse) => void;
-
-async function bodyOf(request: IncomingMessage): Promise<string> {
-  let text = '';
-  for await (const chunk of request) text += String(chunk);
-  return text;
-}
 
 /** Identifies itself as `node` at /admin/hello, and gives `answer` to authenticated requests. */
 async function fakeNode(
@@ -49,7 +44,7 @@ async function fakeNode(
       request.headers.authorization,
       /^Conclave time=\d+,nonce=[0-9a-f]{32},digest=[0-9a-f]{64},mac=[0-9a-f]{64}$/,
     );
-    asked.push(await bodyOf(request));
+    asked.push(await text(request));
     answer(response);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -227,4 +222,27 @@ t.test('members: progress describes each step of a new node until it is a voter'
     'node 4 takes over from its old disk',
     null,
   ]);
+});
+
+t.test('operators: an answer that broke off is read again only if its receiver can restart', async (t) => {
+  const nodes = [
+    await fakeNode(t, 1, closesConnection),
+    await fakeNode(t, 2, (response) => void response.write('half', () => response.socket?.end())),
+    await fakeNode(t, 3, (response) => void response.end('whole')),
+  ];
+  const client = new OperatorClient(
+    nodes.map(({ address }) => address),
+    key,
+    httpCaller,
+  );
+  const texts: string[] = [];
+  const receive = async (pieces: AsyncIterable<Uint8Array>): Promise<void> =>
+    void texts.push(await text(pieces));
+  t.match(await client.read('/admin/backup', receive, { canRestart: false }), {
+    kind: 'unreachable',
+    text: /^Node 2: .* The output is incomplete/,
+  });
+  t.same(texts, []);
+  t.equal(await client.read('/admin/backup', receive, { canRestart: true }), null);
+  t.same(texts, ['whole']);
 });
