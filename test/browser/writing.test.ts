@@ -90,6 +90,12 @@ await inBrowser({ label: 'writing' }, async (env) => {
     async (t) => {
       const { page, errors } = await registerOn(env, 'ema', 1);
       await jumpTo(page, '#lobby');
+      await page.keyboard.type(' stays');
+      await page.keyboard.press('Home');
+      await page.keyboard.type(':tad');
+      await page.getByRole('option', { name: ':tada:' }).waitFor();
+      for (const key of ['End', 'Enter']) await page.keyboard.press(key);
+      await page.locator('article[data-sequence]').filter({ hasText: ':tad stays' }).waitFor();
       await page.keyboard.type('now ');
       await page.keyboard.press('Control+b');
       await page.keyboard.type('or never');

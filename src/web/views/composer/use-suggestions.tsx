@@ -103,7 +103,12 @@ export function useSuggestions(field: { readonly current: HTMLTextAreaElement | 
   };
   const handleKey = (event: KeyboardEvent): boolean => {
     const suggestion = suggestions[selected];
-    if (suggestion === undefined) return false;
+    if (suggestion === undefined || field.current === null) return false;
+    if (typedAt(field.current)?.start !== active.current?.start) {
+      // The caret has moved away: inserting would replace everything up to it.
+      close();
+      return false;
+    }
     if (
       event.key === 'Enter' &&
       active.current !== null &&
