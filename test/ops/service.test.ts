@@ -1,4 +1,6 @@
 /** Runs the systemd unit with all its settings, from a checkout: a node starts, stores a message, loads a renewed certificate, and stops. */
+
+import { statSync } from 'node:fs';
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,6 +18,8 @@ const checkout = fileURLToPath(new URL('../..', import.meta.url));
 const issuedTo = '/etc/letsencrypt/live/chat.example.org';
 
 t.test('service: a node works with all settings of the systemd unit', { skip }, async (t) => {
+  if ((statSync(checkout).mode & 0o005) !== 0o005)
+    throw new Error(`the unit's user cannot read the checkout: chmod o+rx ${checkout}`);
   const { files, inside } = await bootMachine(t, checkout);
   const logged = (text: string): Promise<boolean> =>
     until(`"${text}" in the log`, patienceMs, async () =>
