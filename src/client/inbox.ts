@@ -79,10 +79,10 @@ export class Inbox {
     return isComplete ? this.#received : this.#handled || this.#startIndex;
   }
 
-  /** Whether everything that was pending when delivery began is handled, or received if there is no handler. */
+  /** Whether everything that was pending when delivery began is handled. Without a handler: received, as far as the queue holds it. */
   get caughtUp(): boolean {
-    if (!this.#hasReceivedPending) return false;
-    return this.#handler === null || (this.#isEmpty && !this.#hasOverflowed);
+    if (this.#handler === null) return this.#hasReceivedPending || this.#hasOverflowed;
+    return this.#hasReceivedPending && this.#isEmpty && !this.#hasOverflowed;
   }
 
   get #isEmpty(): boolean {
@@ -150,6 +150,7 @@ export class Inbox {
   #overflow(): void {
     this.#hasOverflowed = true;
     this.#options.onOverflow();
+    if (this.caughtUp) this.#options.onHandled();
     this.#drain();
   }
 

@@ -83,7 +83,8 @@ export class ServerPool {
   constructor(seeds: readonly Seed[], random: Random) {
     this.#random = random;
     this.#entries = [];
-    for (const { isProxy = false, ...address } of seeds.slice(0, maxServers)) {
+    for (const { host, port, isProxy = false } of seeds.slice(0, maxServers)) {
+      const address = { host, port };
       if (this.#at(address) === undefined) this.#insert({ address, id: null, seed: true, isProxy });
     }
   }

@@ -111,3 +111,18 @@ t.test(
     t.end();
   },
 );
+
+t.test('inbox: without a handler, a backlog that overflows the queue counts as caught up', async (t) => {
+  const reported: boolean[] = [];
+  const ignore = (): void => undefined;
+  const onHandled = (): void => void reported.push(inbox.caughtUp);
+  const inbox = new Inbox({
+    onHandled,
+    onAmended: ignore,
+    onOverflow: ignore,
+    onDrained: ignore,
+    later: ignore,
+  });
+  for (let n = 1; n <= maxQueuedEvents + 1; n++) inbox.receiveMessage(message(n, n));
+  t.same(reported, [true]);
+});
