@@ -19,5 +19,5 @@ export function parseAccountLine(line: string): ClientRequest | null {
 
 /** Such lines are not kept in the history. */
 export function holdsPassword(line: string): boolean {
-  return /^(?:[12p]\||j\|[^|]*\||g\|[^|]*\|password\|)/.test(line);
+  return /^(?:[12p]\||reset |j\|[^|]*\||g\|[^|]*\|password\|)/.test(line);
 }

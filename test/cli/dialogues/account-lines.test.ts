@@ -20,7 +20,8 @@ t.test(
 );
 
 t.test('account lines: a line that contains a password is detected for every command', async (t) => {
-  for (const line of ['1|ann|pw', '2|ann|pw', 'p|old|new', 'j|#club|door']) t.ok(holdsPassword(line), line);
+  for (const line of ['1|ann|pw', '2|ann|pw', 'p|old|new', 'j|#club|door', 'reset code new'])
+    t.ok(holdsPassword(line), line);
   for (const line of ['d|ann|1|2', 'j|#club', '3|ann', '4', 'me|name|p|x'])
     t.notOk(holdsPassword(line), line);
 });
