@@ -320,6 +320,7 @@ t.test('status: the table shows every node, and the exit code whether the cluste
     1,
   );
   t.equal(assess([answer(1, leader), gone]).verdict, 'no-majority');
+  t.equal(assess([answer(1, leader), answer(443, leader)]).reachableVoters, 1, 'one node at two addresses');
   t.equal(exitCodes[assess([gone]).verdict], 2);
 });
 

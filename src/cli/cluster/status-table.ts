@@ -72,7 +72,7 @@ export function assess(answers: readonly Answer[]): Report {
   const members = (leader ?? statuses[0])?.members ?? [];
   const voters = new Set(members.filter((member) => member.voter !== false).map((member) => member.id));
   const replacedVoters = members.filter((member) => member.oldVoter === true).length;
-  const reachableVoters = statuses.filter((status) => voters.has(status.id)).length;
+  const reachableVoters = [...voters].filter((voter) => statuses.some(({ id }) => id === voter)).length;
   return {
     leader: leader?.id ?? null,
     term: leader?.term ?? null,
