@@ -2,7 +2,7 @@
  * HTTP requests to any node that answers, followers first, to keep the leader free for requests. After a failure the next node is tried;
  * after a failure of each, with a growing pause.
  */
-import type { Clock } from '../base/clock.ts';
+import type { Clock, Timer } from '../base/clock.ts';
 import { type ErrorCode, errorTable } from '../base/errors.ts';
 import type { Random } from '../base/prng.ts';
 import type { HttpAnswer, HttpCaller, HttpRequest } from './ports.ts';
@@ -33,6 +33,8 @@ export class CallRefused extends Error {
 
 const defaultAnswerBytes = 1_048_576;
 const idleMs = 20_000;
+/** After this time without an answer, the first call also goes to the next node. */
+const hedgeMs = 1_000;
 
 export type Call = Pick<HttpRequest, 'method' | 'path' | 'body'> & {
   readonly headers?: Readonly<Record<string, string>>;
@@ -48,6 +50,7 @@ export class NodeCalls {
   /** Consecutive refusals for lack of disk space. */
   #fullDisks = 0;
   #succeededMs: number;
+  #hasSucceeded = false;
 
   constructor(options: NodeCallsOptions) {
     this.#options = options;
@@ -57,11 +60,12 @@ export class NodeCalls {
   /** Repeats the call until a node accepts it, so it must be idempotent. Rejects with `CallRefused`. */
   async call(call: Call): Promise<HttpAnswer> {
     for (;;) {
-      const answer = await this.#try(this.#address(), call);
+      const answer = await (this.#hasSucceeded ? this.#try(this.#address(), call) : this.#hedge(call));
       if (answer !== null) {
         const refusal = refusalIn(answer);
         if (refusal === null) {
           this.#succeededMs = this.#options.clock.monotonicMs();
+          this.#hasSucceeded = true;
           this.#failures = 0;
           this.#fullDisks = 0;
           return answer;
@@ -70,6 +74,26 @@ export class NodeCalls {
       }
       await this.#moveOn();
     }
+  }
+
+  /** A machine that is off refuses nothing, and would cost each transfer a timeout. Only the first call is small enough to send twice. */
+  async #hedge(call: Call): Promise<HttpAnswer | null> {
+    const { clock, addresses } = this.#options;
+    const first = this.#address();
+    if (first === null) return null;
+    const others = addresses().filter((address) => !sameAddress(address, first));
+    let timers: readonly Timer[] = [];
+    const [address, answer] = await new Promise<[ServerAddress, HttpAnswer | null]>((resolve) => {
+      const ask = async (asked: ServerAddress): Promise<void> => {
+        const reply = await this.#try(asked, call);
+        if (asked === first || (reply !== null && refusalIn(reply) === null)) resolve([asked, reply]);
+      };
+      void ask(first);
+      timers = others.map((other, at) => clock.after((at + 1) * hedgeMs, () => void ask(other)));
+    });
+    for (const timer of timers) timer.cancel();
+    this.#current = address;
+    return answer;
   }
 
   async #try(address: ServerAddress | null, call: Call): Promise<HttpAnswer | null> {
