@@ -83,13 +83,15 @@ export class NodeCalls {
     if (first === null) return null;
     const others = addresses().filter((address) => !sameAddress(address, first));
     let timers: readonly Timer[] = [];
-    const [address, answer] = await new Promise<[ServerAddress, HttpAnswer | null]>((resolve) => {
+    const [address, answer] = await new Promise<[ServerAddress, HttpAnswer | null]>((resolve, reject) => {
       const ask = async (asked: ServerAddress): Promise<void> => {
         const reply = await this.#try(asked, call);
         if (asked === first || (reply !== null && refusalIn(reply) === null)) resolve([asked, reply]);
       };
-      void ask(first);
-      timers = others.map((other, at) => clock.after((at + 1) * hedgeMs, () => void ask(other)));
+      ask(first).catch(reject);
+      timers = others.map((other, at) =>
+        clock.after((at + 1) * hedgeMs, () => void ask(other).catch(reject)),
+      );
     });
     for (const timer of timers) timer.cancel();
     this.#current = address;

@@ -131,15 +131,19 @@ export class ServerPool {
   #learnMember({ id, host, httpPort: port }: Member): void {
     const address = { host, port };
     const known = this.#entries.find((entry) => entry.id === id);
-    if (known?.failures === 0) known.isProxy = known.seed && !isSameNode(known.address, address);
-    else if (known !== undefined && (!known.seed || isSameNode(known.address, address)))
-      known.address = address;
-    else {
-      if (known !== undefined) known.id = null;
-      const unnamed = this.#at(address);
-      if (unnamed !== undefined) unnamed.id = id;
-      else if (this.#entries.length < maxServers) this.#insert({ address, id, seed: false, isProxy: false });
+    if (known !== undefined) {
+      const isOtherSeed = known.seed && !isSameNode(known.address, address);
+      if (known.isReached) known.isProxy = isOtherSeed;
+      if (known.failures === 0) return;
+      if (!isOtherSeed) {
+        known.address = address;
+        return;
+      }
+      known.id = null;
     }
+    const unnamed = this.#at(address);
+    if (unnamed !== undefined) unnamed.id = id;
+    else if (this.#entries.length < maxServers) this.#insert({ address, id, seed: false, isProxy: false });
   }
 
   /**
