@@ -123,6 +123,7 @@ class Visitor {
     const content = body === undefined || isBinary ? body : Buffer.from(JSON.stringify(body));
     const headers = {
       origin,
+      accept: 'text/html',
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       ...(content === undefined
         ? {}
@@ -156,8 +157,9 @@ async function useAsBrowser(t: Test, port: number, user: keyof typeof addresses)
   const visitor = new Visitor(port, addresses[user]);
   await until('the proxy serves the page', patienceMs, async () => (await visitor.statusOf('/')) === 200);
   const html = String((await visitor.ask('GET', '/')).body);
-  const [, script = ''] = /src="(\/assets\/[^"]+\.js)"/.exec(html) ?? [];
+  const [, script = '/missing'] = /src="(\/assets\/[^"]+\.js)"/.exec(html) ?? [];
   t.equal(await visitor.statusOf(script), 200, 'the page and its script load');
+  t.match(html, `name="conclave-proxies" content="${origin}"`, 'the page can tell that it is behind a proxy');
 
   const account = { user, password: 'correct horse battery' };
   t.equal((await visitor.ask('POST', '/api/v1/accounts', { body: account })).status, 201, 'registration');
