@@ -196,15 +196,15 @@ export class Connector {
   #activate(link: Link, welcome: Welcome): void {
     const now = this.#clock.monotonicMs();
     const old = this.#active;
-    // Knows no leader: the old connection serves as well.
-    const isUseless = !this.#needsConnection() && welcome.leader === null;
+    // Keep the old connection if the new node knows no leader. Through the same proxy, that counts as a failed attempt.
+    const keepsOld = !this.#needsConnection() && welcome.leader === null;
     this.#pool.identify(link.server, welcome.node);
-    if (isUseless && link.server === old?.server) this.#pool.failed(link.server, now);
+    if (keepsOld && link.server === old?.server) this.#pool.failed(link.server, now);
     else this.#pool.connected(link.server);
     this.#pool.learn(welcome.nodes);
     this.#candidate.welcomed();
     link.welcomed(welcome);
-    if (isUseless) {
+    if (keepsOld) {
       link.close();
       return;
     }

@@ -76,7 +76,7 @@ export class NodeCalls {
     }
   }
 
-  /** A machine that is off refuses nothing, and would cost each transfer a timeout. Only the first call is small enough to send twice. */
+  /** Also asks the other nodes while the first is silent, since its machine may be off. Only for the first call, which is small. */
   async #hedge(call: Call): Promise<HttpAnswer | null> {
     const { clock, addresses } = this.#options;
     const first = this.#address();

@@ -31,7 +31,7 @@ export interface Server {
   readonly failures: number;
   /** Monotonic time before which it must not be dialled. */
   readonly notBeforeMs: number;
-  /** A seed that is no member's own address. Each connection may reach another node, and the members may be out of reach. */
+  /** A seed that is not the address of a member. Each connection may reach another node, and the members may be out of reach. */
   readonly isProxy: boolean;
   /** The last attempt succeeded. */
   readonly isReached: boolean;
@@ -204,7 +204,7 @@ export class ServerPool {
     if (this.#leads(entry)) this.#leader = null;
   }
 
-  /** The node is shutting down or full. A proxy has other nodes. */
+  /** The node is shutting down or full. A proxy is avoided only briefly, since it also leads to other nodes. */
   avoid(server: Server, nowMs: number, forMs: number): void {
     const entry = this.#entryOf(server);
     if (entry === undefined) return;

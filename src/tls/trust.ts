@@ -76,7 +76,7 @@ export function connectTrusted(
     socket.destroy();
     connected(firstError(error), socket);
   };
-  // A lookup has the timeouts of the system's resolver.
+  // The time limits begin after the DNS lookup, which the system's resolver bounds.
   if (isName) socket.once('lookup', () => enforceLimits(socket, limits));
   else enforceLimits(socket, limits);
   socket.once('error', failed);

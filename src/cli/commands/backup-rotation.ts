@@ -15,7 +15,7 @@ export function backupName(nowMs: number): string {
 /** Removes all but the newest `keep`, and what interrupted backups have left. Other files stay. Returns the removed names. */
 export async function removeOldBackups(directory: string, keep: number, nowMs: number): Promise<string[]> {
   const own = (await readdir(directory)).filter((name) => pattern.test(name)).sort();
-  // Names from a clock that was ahead must not displace the new backup.
+  // Ignore backups dated in the future, or the new one could be removed as the oldest.
   const whole = own.filter((name) => !name.endsWith('.part') && name <= backupName(nowMs));
   const removed = whole.slice(0, Math.max(0, whole.length - keep));
   for (const name of own.filter((each) => each.endsWith('.part'))) {

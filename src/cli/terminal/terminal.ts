@@ -94,7 +94,7 @@ export class Terminal {
   received({ from, to }: Pick<MessageEntry, 'from' | 'to'>): void {
     const sender = isGroupAddress(to) ? to : from;
     if (sender === deletedAccountName || this.#dialogue?.answerTo === undefined) return;
-    // Otherwise a message to the lobby would make a private reply public while it is typed.
+    // Keep the receiver while a reply is typed: a message to the lobby would otherwise make a private reply public.
     if (this.#lastSender !== null && /^r(?:[ |]|$)/.test(this.#editor.line)) return;
     if (sender !== this.#lastSender) this.notice(`(reply to ${sender}: r TEXT)`);
     this.#lastSender = sender;

@@ -30,7 +30,7 @@ export class ClusterMonitor {
   /** Polled until one reports the members. */
   readonly #seeds: readonly ServerAddress[];
   readonly #addresses = new Map<number, ServerAddress>();
-  /** Seeds that are no member's own address. Any node may answer there. */
+  /** Seeds that are not the address of a member. Any node may answer there. */
   readonly #proxies = new Set<ServerAddress>();
   /** Nodes that have answered at their own address. Whether the others are up is learned through a proxy. */
   readonly #direct = new Set<number>();
