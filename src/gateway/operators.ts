@@ -36,7 +36,12 @@ export function createOperatorServices(
     members: { engine, loopbackOnly: isDemonstration },
     accounts: service.administration,
     transfer: {
-      importer: new Importer({ hasher, proposeOwn: service.proposeOwn, files, inventory }),
+      importer: new Importer({
+        hasher,
+        proposeOwn: (command) => service.proposeOwn(command, 'import'),
+        files,
+        inventory,
+      }),
       inventory,
       newExporter: (withFiles) => new Exporter(view, store, withFiles ? files.reader : null, clock),
       barrier,

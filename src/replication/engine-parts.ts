@@ -93,6 +93,7 @@ export class EngineParts<Result, Event> {
       member: self,
       bootId,
       clock,
+      timings,
       route: () => this.leadership.route(),
       append: (proposals) => replica()?.append(proposals) ?? false,
       forward: (to, term, proposals) =>

@@ -15,6 +15,7 @@ import type {
   EngineStatus,
   MemberChange,
   Outcome,
+  ProposalSource,
 } from './ports/engine.ts';
 import type { RebuildingEngine } from './repair/state-rebuilder.ts';
 import type { AppliedSlice } from './replica/applier.ts';
@@ -107,7 +108,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     this.parts.membership.admission.evaluate();
   }
 
-  propose(command: Uint8Array, format = 1): Promise<Outcome<Result>> {
+  propose(command: Uint8Array, format = 1, source: ProposalSource = null): Promise<Outcome<Result>> {
     // The format never decreases: the leader that appends the command has reached it, too.
     const isTooNew = format > (this.#replica?.directory.format ?? 1);
     if (isTooNew || this.parts.stall.isStalled) {
@@ -115,7 +116,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     }
     // While a proposal waits, the node is active, and the messages about it keep it so.
     if (this.parts.proposals.waiting === 0) this.parts.activity.note();
-    return this.parts.proposals.propose(command);
+    return this.parts.proposals.propose(command, source);
   }
 
   barrier(patienceMs?: number): Promise<void> {
@@ -228,7 +229,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     this.parts.diskSpeed.tick(nowMs);
     this.parts.stall.tick(nowMs);
     this.parts.reads.tick(nowMs, this.parts.stall.isStalled);
-    this.parts.proposals.expire(nowMs);
+    this.parts.proposals.tick(nowMs);
     this.parts.membership.tick(nowMs);
     this.parts.leadership.tick();
   }

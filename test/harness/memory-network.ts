@@ -28,6 +28,9 @@ export class MemoryNetwork {
   readonly #disconnected = new Set<string>();
   /** One way, for frames and for the end of a link. */
   latencyMs: (from: number, to: number) => number = () => LATENCY_MS;
+  /** Of the bulk lane, for each direction of a link. */
+  bytesPerMs = Number.POSITIVE_INFINITY;
+  readonly #busyUntilMs = new Map<string, number>();
   /** Prevents snapshot transfers. */
   blocksStreams = false;
   /** Awaited before each chunk of a snapshot. */
@@ -37,6 +40,16 @@ export class MemoryNetwork {
 
   constructor(clock: Clock) {
     this.clock = clock;
+  }
+
+  /** Queues a frame behind the earlier ones, and returns the time until it arrives. */
+  transmit(from: number, to: number, lane: Lane, bytes: number): number {
+    const latencyMs = this.latencyMs(from, to);
+    if (lane === 'control') return latencyMs;
+    const nowMs = this.clock.monotonicMs();
+    const sentMs = Math.max(nowMs, this.#busyUntilMs.get(`${from}>${to}`) ?? 0) + bytes / this.bytesPerMs;
+    this.#busyUntilMs.set(`${from}>${to}`, sentMs);
+    return sentMs - nowMs + latencyMs;
   }
 
   /** Closes links; both sides notice. */
@@ -229,7 +242,7 @@ export class MemoryTransport implements PeerTransport {
     const to = this.#network.transports.get(node);
     const copy = frame.slice();
     if (!this.#network.filter(this.identity.node, node, lane, copy)) return true;
-    this.#network.clock.after(this.#network.latencyMs(this.identity.node, node), () => {
+    this.#network.clock.after(this.#network.transmit(this.identity.node, node, lane, copy.length), () => {
       if (this.#links.get(node) !== life || to === undefined || !to.running) return;
       if (this.#network.passes(this.identity.node, node)) to.receive(this.identity, lane, copy);
     });

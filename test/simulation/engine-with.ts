@@ -8,7 +8,7 @@ export function engineWith(
 ): Engine<Result, ChatEvent> {
   return {
     node: engine.node,
-    propose: (command, format) => engine.propose(command, format),
+    propose: (command, format, source) => engine.propose(command, format, source),
     barrier: (patienceMs) => engine.barrier(patienceMs),
     status: () => engine.status(),
     onApplied: (listener) => engine.onApplied(listener),

@@ -64,6 +64,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/replication/requests/group-commit.ts': { BUSY_PROPOSALS: few, FULL_BATCH: few },
   'src/replication/requests/proposals.ts': { BATCH_PROPOSALS: few },
   'src/replication/requests/reads.ts': { SLICE_BARRIERS: few },
+  'src/replication/requests/send-window.ts': { MIN_BYTES: [1, 256], PROBE_BYTES: [1, 1] },
   'src/store/batch.ts': { LINKS_KEPT: [2, 8] },
   'src/store/chunk-joiner.ts': { JOINED_BYTES: fewEntriesBytes },
   'src/store/chunk.ts': { CHUNK_RECORDS: few, CHUNK_BYTES: fewEntriesBytes },

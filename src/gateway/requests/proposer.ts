@@ -57,10 +57,11 @@ export class Proposer {
     command: Command,
     numbering: Numbering | null,
   ): Promise<Outcome<Result>> {
+    const source = context.identity?.account ?? 'anonymous';
     const text = encodeSessionText(this.#options.view, numbering, command);
-    if (text !== null) return this.#options.engine.propose(text, sessionTextFormat);
+    if (text !== null) return this.#options.engine.propose(text, sessionTextFormat, source);
     const proposal = proposalOf(context, command, numbering);
-    return this.#options.engine.propose(encodeProposal(proposal), formatOf(proposal.command));
+    return this.#options.engine.propose(encodeProposal(proposal), formatOf(proposal.command), source);
   }
 
   #lacksFormat(command: Command): boolean {

@@ -3,10 +3,10 @@ import { CodedError, type ErrorCode, errorTable } from '../../base/errors.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import type { Receipt, Result } from '../../chat/vocabulary/types.ts';
 import type { Reply, Success } from '../../protocol/requests.ts';
-import type { Outcome } from '../../replication/ports/engine.ts';
+import type { Outcome, ProposalSource } from '../../replication/ports/engine.ts';
 
 /** Proposes a command of the node itself, without an actor. Callers have authorized it. */
-export type ProposeOwn = (command: Command) => Promise<Outcome<Result>>;
+export type ProposeOwn = (command: Command, source?: ProposalSource) => Promise<Outcome<Result>>;
 
 export type Rejection = Extract<Reply, { kind: 'rejection' }>;
 

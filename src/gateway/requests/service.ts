@@ -104,8 +104,12 @@ export class Service {
       barrier: () => this.barrier(),
       refuse: (context, code, numbering) => this.#authentication.refuse(context, code, numbering),
     });
-    this.proposeOwn = (command) =>
-      options.engine.propose(encodeProposal({ numbering: null, actor: null, command }), formatOf(command));
+    this.proposeOwn = (command, source) =>
+      options.engine.propose(
+        encodeProposal({ numbering: null, actor: null, command }),
+        formatOf(command),
+        source,
+      );
     const shared = {
       ...options,
       barrier: () => this.barrier(),

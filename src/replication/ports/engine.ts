@@ -2,6 +2,9 @@ import type { ErrorCode } from '../../base/errors.ts';
 
 export type RefusalCode = 'UNAVAILABLE' | 'BUSY' | 'TOO_LONG' | 'LOW_SPACE';
 
+/** Any value that identifies who causes a proposal, such as an account. Null: the node itself. */
+export type ProposalSource = number | string | null;
+
 export type Outcome<Result> =
   /** Durable on a majority and applied on this node. */
   | { readonly kind: 'applied'; readonly index: number; readonly result: Result }
@@ -100,8 +103,9 @@ export interface Engine<Result, Event> {
   /**
    * Appends a command to the replicated log. Never rejects; resolves within `limits.operationMs`. Retries while it is certain that the
    * command was not appended. `format`: version that introduced the command; refused (UNAVAILABLE) until all members know it.
+   * When proposals come faster than they are applied, their sources take turns, and those that wait too long are refused (BUSY).
    */
-  propose(command: Uint8Array, format?: number): Promise<Outcome<Result>>;
+  propose(command: Uint8Array, format?: number, source?: ProposalSource): Promise<Outcome<Result>>;
   /**
    * For linearizable reads: resolves once this node has applied all entries that were committed at the time of the call. Rejects with
    * `CodedError` UNAVAILABLE within `limits.operationMs` if there is no majority. A longer `patienceMs` is for a node that is only slow: it

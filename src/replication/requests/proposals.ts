@@ -2,9 +2,12 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { ProposalTag } from '../formats/envelope.ts';
 import { type ForwardedProposal, FRAME_TARGET_BYTES } from '../formats/peer-frames.ts';
-import type { Outcome, RefusalCode } from '../ports/engine.ts';
+import type { Outcome, ProposalSource, RefusalCode } from '../ports/engine.ts';
 import type { AppliedProposal } from '../replica/applier.ts';
+import type { EngineTimings } from '../replica/driver.ts';
+import { Backlog } from './backlog.ts';
 import { GroupCommit } from './group-commit.ts';
+import { SendWindow } from './send-window.ts';
 import { type Waiter, Waiters } from './waiters.ts';
 
 /** Where proposals go: to this node's log, or to the leader. */
@@ -16,11 +19,14 @@ export type Route =
 const BATCH_PROPOSALS = 1_024;
 /** Pause after a refusal (leadership transfer, full log), unless the leader changes. */
 const RETRY_MS = 5;
+/** A proposal that leaves the backlog with less time is refused: it might be applied only after its caller has given up. */
+const MIN_TIME_LEFT_MS = 2_000;
 
 export interface ProposalsOptions {
   readonly member: number;
   readonly bootId: number;
   readonly clock: Clock;
+  readonly timings: EngineTimings;
   readonly route: () => Route | null;
   /** Appends to this node's log. False: certainly not appended. */
   readonly append: (proposals: readonly { tag: ProposalTag; command: Uint8Array }[]) => boolean;
@@ -41,7 +47,9 @@ export class Proposals<Result> {
   readonly #options: ProposalsOptions;
   readonly #waiters = new Waiters<Result>();
   readonly #groupCommit: GroupCommit;
-  /** In order of their calls. May contain proposals that are done. */
+  readonly #window: SendWindow;
+  readonly #backlog = new Backlog<Waiter<Result>>();
+  /** Within the window, in order. May contain proposals that are done. */
   #unsent: Waiter<Result>[] = [];
   #counter = 0;
   /** Nodes with a new link: frames may have been lost with the old one. */
@@ -53,18 +61,28 @@ export class Proposals<Result> {
   constructor(options: ProposalsOptions) {
     this.#options = options;
     this.#groupCommit = new GroupCommit(options.clock, options.wake);
+    this.#window = new SendWindow(options.timings);
   }
 
   get waiting(): number {
     return this.#waiters.count;
   }
 
-  propose(command: Uint8Array): Promise<Outcome<Result>> {
+  get #hasRoom(): boolean {
+    return this.#waiters.bytes - this.#backlog.bytes < this.#window.bytes;
+  }
+
+  propose(command: Uint8Array, source: ProposalSource = null): Promise<Outcome<Result>> {
     const code = this.#refusal(command);
     if (code !== null) return Promise.resolve({ kind: 'refused', code });
     return new Promise((resolve) => {
       const deadlineMs = this.#options.clock.monotonicMs() + limits.operationMs;
-      this.#unsent.push(this.#waiters.add(command, deadlineMs, resolve));
+      const isHeld = this.#backlog.count > 0 || !this.#hasRoom;
+      const waiter = this.#waiters.add(command, source, deadlineMs, resolve);
+      if (isHeld) {
+        waiter.state = 'held';
+        this.#backlog.add(waiter);
+      } else this.#unsent.push(waiter);
       this.#options.wake();
     });
   }
@@ -88,14 +106,28 @@ export class Proposals<Result> {
       if (!this.#repeat(route)) return;
       this.#relinked.delete(route.node);
     }
-    if (this.#unsent.length === 0 || !this.#groupCommit.isDue(this.#unsent.length, this.#waiters.count))
-      return;
+    if (this.#backlog.count > 0) this.#fillWindow();
+    const inWindow = this.#waiters.count - this.#backlog.count;
+    if (this.#unsent.length === 0 || !this.#groupCommit.isDue(this.#unsent.length, inWindow)) return;
     while (this.#unsent.length > 0) {
       const batch = this.#nextBatch();
       if (batch.length > 0 && !this.#send(batch, route)) {
         this.#unsent = [...batch, ...this.#unsent];
         this.#retryLater();
         return;
+      }
+    }
+  }
+
+  #fillWindow(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    for (const waiter of this.#backlog.takeWhile(() => this.#hasRoom)) {
+      waiter.state = 'unsent';
+      if (waiter.deadlineMs - nowMs >= MIN_TIME_LEFT_MS) this.#unsent.push(waiter);
+      else {
+        // Later ones of the source would overtake its repetition.
+        for (const each of [waiter, ...this.#backlog.takeAll(waiter.source)])
+          this.#waiters.resolve(each, { kind: 'refused', code: 'BUSY' });
       }
     }
   }
@@ -122,7 +154,7 @@ export class Proposals<Result> {
     if (isSent || route.kind === 'own') this.#counter += batch.length;
     if (!isSent) return false;
     let counter = first;
-    for (const waiter of batch) this.#waiters.markSent(waiter, counter++, route.term);
+    for (const waiter of batch) this.#waiters.markSent(waiter, counter++, route.term, this.#window.ticks);
     return true;
   }
 
@@ -189,10 +221,14 @@ export class Proposals<Result> {
 
   /** Entries were applied on this node, the last one of `term`. */
   applied(proposals: readonly AppliedProposal<Result>[], term: number): void {
+    const isFull = this.#backlog.count > 0;
     for (const { tag, index, result } of proposals) {
       const waiter = this.#waiters.byCounter(tag.counter);
-      if (waiter !== undefined) this.#waiters.resolve(waiter, { kind: 'applied', index, result });
+      if (waiter === undefined) continue;
+      this.#window.applied(waiter.command.length, waiter.sentTick, isFull);
+      this.#waiters.resolve(waiter, { kind: 'applied', index, result });
     }
+    if (isFull) this.#options.wake();
     if (term <= this.#appliedTerm) return;
     this.#appliedTerm = term;
     this.#reproposeLost(term);
@@ -221,11 +257,18 @@ export class Proposals<Result> {
     }
   }
 
-  expire(nowMs: number): void {
+  tick(nowMs: number): void {
     for (let first = this.#waiters.first; first !== null; first = this.#waiters.first) {
-      if (first.deadlineMs > nowMs) return;
+      if (first.deadlineMs > nowMs) break;
+      if (first.state === 'sent') this.#window.timedOut();
       this.#end(first);
     }
+    // Without a leader, nothing else removes them.
+    if (this.#unsent[0]?.state === 'done')
+      this.#unsent = this.#unsent.filter(({ state }) => state !== 'done');
+    const isFull = this.#backlog.count > 0;
+    this.#window.tick(isFull);
+    if (isFull) this.#options.wake();
   }
 
   /** Refuses new proposals and ends the waiting ones. */
@@ -243,8 +286,9 @@ export class Proposals<Result> {
   }
 
   #end(waiter: Waiter<Result>): void {
+    if (waiter.state === 'held') this.#backlog.remove(waiter);
     const outcome: Outcome<Result> =
-      waiter.state === 'unsent' ? { kind: 'refused', code: 'UNAVAILABLE' } : { kind: 'unknown' };
+      waiter.state === 'sent' ? { kind: 'unknown' } : { kind: 'refused', code: 'UNAVAILABLE' };
     this.#waiters.resolve(waiter, outcome);
   }
 

@@ -1,23 +1,25 @@
 import { assert } from '../../base/assert.ts';
 import { SequenceMap } from '../../base/sequence-map.ts';
-import type { Outcome } from '../ports/engine.ts';
+import type { Outcome, ProposalSource } from '../ports/engine.ts';
 
 const NO_COMMAND = new Uint8Array(0);
 
 /**
  * A proposal that its caller waits for.
  *
- * `unsent`: certainly in no log. `sent`: passed to the leader of `sentTerm`, who may have appended it. Terms never decrease along the log,
- * so a proposal that is not applied before the first entry of a later term never will be.
+ * `held` (in the backlog) and `unsent`: certainly in no log. `sent`: passed to the leader of `sentTerm`, who may have appended it. Terms
+ * never decrease along the log, so a proposal that is not applied before the first entry of a later term never will be.
  */
 export interface Waiter<Result> {
   command: Uint8Array;
+  readonly source: ProposalSource;
   readonly deadlineMs: number;
   readonly resolve: (outcome: Outcome<Result>) => void;
-  state: 'unsent' | 'sent' | 'done';
+  state: 'held' | 'unsent' | 'sent' | 'done';
   /** Identifies the proposal to leaders. Ascending; 0 while unsent. */
   counter: number;
   sentTerm: number;
+  sentTick: number;
   /** How often it was sent under this counter. */
   sendings: number;
   /** Linked list in order of deadlines. */
@@ -45,15 +47,22 @@ export class Waiters<Result> {
     return this.#first;
   }
 
-  add(command: Uint8Array, deadlineMs: number, resolve: (outcome: Outcome<Result>) => void): Waiter<Result> {
+  add(
+    command: Uint8Array,
+    source: ProposalSource,
+    deadlineMs: number,
+    resolve: (outcome: Outcome<Result>) => void,
+  ): Waiter<Result> {
     assert(deadlineMs >= (this.#last?.deadlineMs ?? 0), 'all proposals have the same timeout');
     const waiter: Waiter<Result> = {
       command,
+      source,
       deadlineMs,
       resolve,
       state: 'unsent',
       counter: 0,
       sentTerm: 0,
+      sentTick: 0,
       sendings: 0,
       before: this.#last,
       after: null,
@@ -71,10 +80,11 @@ export class Waiters<Result> {
   }
 
   /** Counters ascend, which keeps the map in sending order. */
-  markSent(waiter: Waiter<Result>, counter: number, term: number): void {
+  markSent(waiter: Waiter<Result>, counter: number, term: number, tick: number): void {
     waiter.state = 'sent';
     waiter.counter = counter;
     waiter.sentTerm = term;
+    waiter.sentTick = tick;
     waiter.sendings = 1;
     this.#byCounter.set(counter, waiter);
   }

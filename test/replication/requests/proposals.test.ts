@@ -1,4 +1,5 @@
 import t from 'tap';
+import { defaultSettings } from '../../../src/base/config.ts';
 import type { ProposalTag } from '../../../src/replication/formats/envelope.ts';
 import type { ForwardedProposal } from '../../../src/replication/formats/peer-frames.ts';
 import type { Outcome } from '../../../src/replication/ports/engine.ts';
@@ -26,6 +27,7 @@ function proposalsOf(clock: VirtualClock): {
     member: 1,
     bootId: 2,
     clock,
+    timings: defaultSettings.timings,
     route: () => route,
     append: () => false,
     forward: (node, term, batch) => {
@@ -100,12 +102,12 @@ t.test('proposals: at the deadline, unsent proposals are refused and sent ones a
   route(null);
   const unsent = propose('unsent');
   await clock.advance(4_999);
-  proposals.expire(clock.monotonicMs());
+  proposals.tick(clock.monotonicMs());
   await settle();
   t.strictSame(sent.outcome, { kind: 'unknown' });
   t.equal(unsent.outcome, null, 'its deadline is one millisecond later');
   await clock.advance(1);
-  proposals.expire(clock.monotonicMs());
+  proposals.tick(clock.monotonicMs());
   await settle();
   t.strictSame(unsent.outcome, { kind: 'refused', code: 'UNAVAILABLE' });
   t.equal(proposals.waiting, 0);
@@ -140,6 +142,7 @@ t.test('proposals: a local log that refuses is retried after a delay, not in a b
     member: 1,
     bootId: 2,
     clock,
+    timings: defaultSettings.timings,
     route: () => ({ kind: 'own', term: 1 }),
     append: () => {
       asked++;
