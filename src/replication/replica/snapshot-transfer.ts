@@ -72,7 +72,8 @@ export class SnapshotSender {
     const running = [...this.#sending.values()].filter(({ deadlineMs }) => deadlineMs === null).length;
     if (running >= MAX_SENDING) throw new CodedError('BUSY');
     const member = from.incarnation;
-    this.#sending.set(member, { member, deadlineMs: null });
+    const sending = { member, deadlineMs: null };
+    this.#sending.set(member, sending);
     let complete = false;
     let copy: AsyncIterator<Uint8Array> | null = null;
     try {
@@ -85,7 +86,8 @@ export class SnapshotSender {
       // A reader may leave after the position. An unfinished copy would hold resources of the store.
       await copy?.return?.();
       if (complete) this.#await(member, ACKNOWLEDGE_TIMEOUT_MS);
-      else this.#fail(member);
+      // The member may be fetching another copy by now.
+      else if (this.#sending.get(member) === sending) this.#fail(member);
     }
   }
 }

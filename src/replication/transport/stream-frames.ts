@@ -7,6 +7,8 @@ import type { SecureConnection } from './secure-connection.ts';
 const maxBufferedBytes = 1 * MIB;
 /** A stream fails if no frame arrives in this time. Longer than any answer takes to begin. */
 const silenceMs = 15_000;
+/** A stream also fails if the other node takes nothing in this time. Longer, since the kernel accepts data in large steps. */
+const stalledMs = 60_000;
 
 /** Runs the action after the delay. Returns a function that cancels it. */
 export type Later = (delayMs: number, action: () => void) => () => void;
@@ -111,7 +113,7 @@ export type StreamHandler = (from: PeerIdentity, request: Uint8Array) => AsyncIt
 
 /** Answers requests until the connection ends or is silent. Reports a failure to the other node, then rejects. */
 export async function serveStreams(
-  connection: SecureConnection,
+  connection: Connection & Pick<SecureConnection, 'drained' | 'closed' | 'end'>,
   from: PeerIdentity,
   handler: StreamHandler | null,
   later: Later,
@@ -122,7 +124,9 @@ export async function serveStreams(
       if (handler === null) throw new CodedError('UNAVAILABLE');
       for await (const chunk of handler(from, request.chunk)) {
         connection.send(encodeStreamFrame({ kind: 'data', chunk }));
+        const cancel = later(stalledMs, () => connection.destroy());
         await connection.drained();
+        cancel();
         if (connection.closed) return;
       }
       connection.send(encodeStreamFrame({ kind: 'end', staysOpen: true }));

@@ -105,3 +105,23 @@ t.test('snapshot receiver: fetches no snapshot while another one is being instal
   await settle();
   await store.close();
 });
+
+t.test('snapshot sender: the late end of an abandoned copy does not fail the next one', async (t) => {
+  const store = await memoryLevel.make(t).open();
+  store.stage(mark, changes({ a: '1' }));
+  await store.flush();
+  let failures = 0;
+  const sender = new SnapshotSender({
+    store,
+    clock: new VirtualClock(),
+    isAwaited: () => true,
+    failed: () => failures++,
+  });
+  const [abandoned, next] = [sender.serve(reader, snapshotRequest), sender.serve(reader, snapshotRequest)];
+  await abandoned.next();
+  await next.next();
+  await abandoned.return(undefined);
+  t.strictSame([failures, sender.busy], [0, true]);
+  await next.return(undefined);
+  t.strictSame([failures, sender.busy], [1, false]);
+});

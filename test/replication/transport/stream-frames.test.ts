@@ -1,7 +1,12 @@
 /** Streams between two nodes, without sockets. */
 import t from 'tap';
-import { encodeStreamFrame, StreamChannel } from '../../../src/replication/transport/stream-frames.ts';
+import {
+  encodeStreamFrame,
+  StreamChannel,
+  serveStreams,
+} from '../../../src/replication/transport/stream-frames.ts';
 import { StreamPool } from '../../../src/replication/transport/stream-pool.ts';
+import { settle } from '../../harness/virtual-clock.ts';
 
 /** A connection and a clock that the test controls. */
 function quietConnection() {
@@ -27,6 +32,7 @@ function quietConnection() {
   const channel = new StreamChannel(connection, later);
   return {
     connection,
+    later,
     pool,
     channel,
     ask: () => channel.request(Uint8Array.of(0), () => pool.release(2, channel)),
@@ -80,3 +86,36 @@ t.test(
     for (const { pool } of [left, failed, older]) t.equal(pool.take(2), null);
   },
 );
+
+t.test('stream: the sender gives up and releases its source if the other node takes nothing', async (t) => {
+  const { connection, later, say, timePasses } = quietConnection();
+  let onClose = (): void => undefined;
+  let isReleased = false;
+  const stalled = {
+    ...connection,
+    closed: false,
+    drained: () =>
+      new Promise<void>((resolve) => {
+        onClose = resolve;
+      }),
+    end: () => undefined,
+    destroy: () => {
+      stalled.closed = true;
+      onClose();
+    },
+  };
+  async function* source() {
+    try {
+      for (;;) yield Uint8Array.of(1);
+    } finally {
+      isReleased = true;
+    }
+  }
+  void serveStreams(stalled, { node: 2, incarnation: 2 }, source, later);
+  say(Uint8Array.of(0));
+  await settle();
+  t.notOk(isReleased);
+  timePasses();
+  await settle();
+  t.ok(isReleased);
+});
