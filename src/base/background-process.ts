@@ -1,6 +1,7 @@
 /** Child processes for work that would block the event loop, such as hashing and search. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { readdirSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { constants, getPriority, setPriority } from 'node:os';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
@@ -12,14 +13,36 @@ export interface BackgroundProgram {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-/** Starts a child process that communicates by messages, exits with its parent and does not keep it alive. */
-export function startInBackground({ program, args = [], env = {} }: BackgroundProgram): ChildProcess {
+/**
+ * Starts a child process that communicates by messages, exits with its parent and does not keep it alive. Null if that fails, for example for
+ * lack of memory or processes.
+ */
+export function startInBackground(
+  { program, args = [], env = {} }: BackgroundProgram,
+  logger: Logger,
+): ChildProcess | null {
   const { path, flags } = findProgram(program);
-  const child = fork(path, args, {
-    execArgv: [...flags],
-    env: { ...process.env, ...env },
-    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-  });
+  const report = (error: unknown): void =>
+    logger.error({ program, cause: String(error) }, 'a background process failed');
+  let child: ChildProcess;
+  try {
+    child = fork(path, args, {
+      execArgv: [...flags],
+      env: { ...process.env, ...env },
+      // An inherited stderr would become blocking, for the node too. The child only holds it open, so that a supervisor waits for both.
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc', process.stderr.fd],
+    });
+  } catch (error) {
+    report(error);
+    return null;
+  }
+  child.on('error', report);
+  // Node.js then emits `error`, but no `exit`.
+  if (child.pid === undefined) return null;
+  child.stderr
+    ?.setEncoding('utf8')
+    .on('data', (text: string) => logger.error({ program, text }, 'output of a background process'));
+  if (child.stderr instanceof Socket) child.stderr.unref();
   child.unref();
   child.channel?.unref();
   return child;

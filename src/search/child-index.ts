@@ -110,14 +110,17 @@ export class ChildIndex implements SearchIndex {
   }
 
   #spawn(): ChildProcess {
-    const child = startInBackground({ program: 'search-index', args: [this.#path] });
+    const child = startInBackground({ program: 'search-index', args: [this.#path] }, this.#logger);
+    if (child === null) {
+      this.#notBeforeMs = this.#clock.monotonicMs() + respawnMs;
+      throw unavailable();
+    }
     this.#child = child;
     if (!this.#isAwaited()) giveWay(child, priorities.search, this.#logger);
     child.on('message', (answer: IndexAnswer) => {
       if (answer.id === null) giveWay(child, priorities.search, this.#logger);
       else this.#take(answer);
     });
-    child.on('error', (error) => this.#logger.error({ cause: error.message }, 'the search process failed'));
     child.once('exit', (code, signal) => {
       if (this.#child !== child) return;
       this.#child = null;

@@ -6,6 +6,7 @@ import { silentLogger } from '../../src/base/logger.ts';
 import { sliceItems } from '../../src/base/slices.ts';
 import { systemClock } from '../../src/base/system-clock.ts';
 import { ChildIndex } from '../../src/search/child-index.ts';
+import { brokenPrograms, withExecPath } from '../harness/failing-spawn.ts';
 import { document, question, temporaryPath } from './support/index.ts';
 
 const path = temporaryPath(t);
@@ -72,4 +73,17 @@ t.test('search process: `stop` ends the process, and later requests are rejected
   if (pid === null) throw new Error('no process');
   t.throws(() => process.kill(pid, 0), { code: 'ESRCH' });
   await t.rejects(index.readProgress(), { code: 'UNAVAILABLE' });
+});
+
+t.test('search process: refuses while it cannot be started, and works afterwards', async (t) => {
+  let nowMs = 0;
+  const clock = { ...systemClock, monotonicMs: () => nowMs };
+  const own = new ChildIndex(temporaryPath(t), clock, silentLogger);
+  t.teardown(() => own.stop());
+  const find = () => own.find(question('word', ['g1']));
+  for (const program of brokenPrograms) {
+    await t.rejects(withExecPath(program, find), { code: 'UNAVAILABLE' });
+    nowMs += 2_000;
+  }
+  t.strictSame(await find(), []);
 });

@@ -156,16 +156,17 @@ export class ChildHasher implements Hasher {
 
   #spawn(): void {
     this.#answered = false;
-    const child = startInBackground({
-      program: 'hasher',
-      env: { UV_THREADPOOL_SIZE: String(limits.hashConcurrency) },
-    });
+    const env = { UV_THREADPOOL_SIZE: String(limits.hashConcurrency) };
+    const child = startInBackground({ program: 'hasher', env }, this.#logger);
+    if (child === null) {
+      this.#spawnLater();
+      return;
+    }
     this.#child = child;
     child.on('message', (answer: HashReply) => {
       if (answer.id === null) giveWay(child, priorities.hashing, this.#logger);
       else this.#answer(answer);
     });
-    child.on('error', (error) => this.#logger.error({ cause: error.message }, 'the hashing process failed'));
     child.once('exit', (code, signal) => this.#exited(child, code, signal));
     this.#feed();
   }
@@ -180,6 +181,10 @@ export class ChildHasher implements Hasher {
       if (job.attempts < maxAttempts) this.#waiting.unshift(job);
       else this.#refuse(job);
     }
+    this.#spawnLater();
+  }
+
+  #spawnLater(): void {
     this.#respawn = this.#clock.after(this.#answered ? 0 : respawnMs, () => {
       this.#respawn = null;
       if (!this.#stopped && this.#waiting.length > 0) this.#spawn();

@@ -5,6 +5,7 @@ import { limits } from '../../../src/base/limits.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { ChildHasher } from '../../../src/gateway/secrets/hasher.ts';
+import { brokenPrograms, withExecPath } from '../../harness/failing-spawn.ts';
 import { until } from '../../harness/until.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
 
@@ -89,4 +90,17 @@ t.test('hasher: replaces a child process that hangs', async (t) => {
   await until('the child has ended', 10_000, () => own.pid === null);
   await clock.advance(1);
   t.match(await own.hash('pw'), /^\$argon2id\$/);
+});
+
+t.test('hasher: tries again when no process could be started', async (t) => {
+  for (const path of brokenPrograms) {
+    const clock = new VirtualClock();
+    const own = new ChildHasher(clock, silentLogger);
+    t.teardown(() => own.stop());
+    const { hash } = await withExecPath(path, async () => ({ hash: own.hash('pw') }));
+    t.equal(own.pid, null);
+    await clock.advance(1_000);
+    t.not(own.pid, null);
+    t.match(await hash, /^\$argon2id\$/);
+  }
 });
