@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path';
 import type { ClusterConfig } from '../src/base/config.ts';
 import { EXIT_DISK_FAILED } from '../src/base/exit-codes.ts';
 import { silentLogger } from '../src/base/logger.ts';
+import { LossyOutput } from '../src/base/lossy-output.ts';
 import { adminCommand, findProgram, packageFile, programCommand } from '../src/base/package-files.ts';
 import { systemClock } from '../src/base/system-clock.ts';
 import { isPlainText } from '../src/base/transport-config.ts';
@@ -22,6 +23,8 @@ import { TransportSecurity } from '../src/tls/transport-security.ts';
 const stopMs = 10_000;
 /** Longest line of a node's output. */
 const lineChars = 16_384;
+
+const log = new LossyOutput(process.stderr, (lines) => console.error(`${lines} log lines were lost`));
 
 const program: Program = {
   command: programCommand('start'),
@@ -104,7 +107,7 @@ class NodeRunner {
     });
     this.#child = child;
     eachLine(child.stdout, (line) => this.#forward(line, process.stdout));
-    eachLine(child.stderr, (line) => this.#forward(line, process.stderr));
+    eachLine(child.stderr, (line) => this.#forward(line, log));
     child.on('error', (error) => this.#report(error.message));
     // `close` comes after the last output, `exit` may come before.
     child.once('close', (code, signal) => this.#ended(code, signal));
@@ -116,7 +119,7 @@ class NodeRunner {
     this.#child?.kill(signal);
   }
 
-  #forward(line: string, output: NodeJS.WritableStream): void {
+  #forward(line: string, output: Pick<LossyOutput, 'write'>): void {
     output.write(`[node ${this.id}] ${line}\n`);
     if (!line.startsWith(`node ${this.id} ready:`)) return;
     this.#isReady = true;

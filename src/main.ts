@@ -3,7 +3,6 @@ import './cli/program/require-node.ts';
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { destination } from 'pino';
 import { codedDisk } from './base/coded-disk.ts';
 import {
   type ClusterConfig,
@@ -18,6 +17,7 @@ import { CodedError } from './base/errors.ts';
 import { EXIT_SOFTWARE, exitCodeFor } from './base/exit-codes.ts';
 import { jsonLogger, type LogLevel } from './base/json-logger.ts';
 import type { Logger } from './base/logger.ts';
+import { LossyOutput } from './base/lossy-output.ts';
 import { adminCommand, programCommand } from './base/package-files.ts';
 import { seededRandom } from './base/prng.ts';
 import { systemClock } from './base/system-clock.ts';
@@ -362,8 +362,9 @@ function makeLogger(level: string, node: number): Logger {
   const levels: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
   const known = levels.find((each) => each === level);
   if (known === undefined) throw new CodedError('USAGE', `--log-level must be one of ${levels.join(', ')}`);
-  // Synchronous, so that the last lines before an exit are written.
-  return jsonLogger(known, node, destination({ dest: 2, sync: true }));
+  const output = new LossyOutput(process.stderr, (lines) => logger.error({ lines }, 'log lines were lost'));
+  const logger = jsonLogger(known, node, output);
+  return logger;
 }
 
 function random53(): number {
@@ -374,6 +375,8 @@ process.on('unhandledRejection', (error) => {
   console.error(error);
   process.exit(EXIT_SOFTWARE);
 });
+// A node serves even if it cannot print that it is ready.
+process.stdout.on('error', () => undefined);
 // Nothing is left that could let `main` return.
 process.on('beforeExit', () => process.exit(EXIT_SOFTWARE));
 // Open handles must not keep a stopped node alive. Without `await`, which the bundle of this program cannot have here.
