@@ -17,10 +17,6 @@ export class TurnBudget {
     this.#budgetMs = budgetMs;
   }
 
-  waitingOf(owner: object): number {
-    return this.#waiting.get(owner)?.length ?? 0;
-  }
-
   /** The jobs of one owner run in order. Rejects if the job throws. */
   run<Result>(owner: object, job: () => Result): Promise<Result> {
     return new Promise((resolve) => {

@@ -3,9 +3,9 @@ import { codedDisk } from '../base/coded-disk.ts';
 import type { Disk } from '../base/disk.ts';
 import { CodedError } from '../base/errors.ts';
 import { PackedMap } from '../base/packed-map.ts';
+import { Semaphore } from '../base/semaphore.ts';
 import { type ChunkAddress, isAddress, manifestBytes } from '../protocol/manifest.ts';
 import { addressOf } from './digest.ts';
-import { Semaphore } from './semaphore.ts';
 
 const root = 'files';
 /** Each write syncs the disk, which delays the log. Concurrent writes would not be faster. */

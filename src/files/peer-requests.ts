@@ -1,9 +1,9 @@
 import type { Clock } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
+import { Semaphore } from '../base/semaphore.ts';
 import { type ChunkRequest, encodeRequest } from './chunk-requests.ts';
 import type { FilePeers } from './ports.ts';
-import { Semaphore } from './semaphore.ts';
 
 const maxRequestsPerPeer = 4;
 const maxWaitingPerPeer = limits.filePartsInFlight;

@@ -1,6 +1,7 @@
 /** Answers the requests of other nodes about chunks. The transport has authenticated them. */
 import { unreachable } from '../base/assert.ts';
 import { CodedError, type ErrorCode } from '../base/errors.ts';
+import { Semaphore } from '../base/semaphore.ts';
 import {
   type ChunkRequest,
   type Completeness,
@@ -13,7 +14,6 @@ import {
 } from './chunk-requests.ts';
 import type { ChunkStore } from './chunk-store.ts';
 import type { ClusterHoldings } from './holdings.ts';
-import { Semaphore } from './semaphore.ts';
 
 /** Limits the chunks of other nodes in memory. */
 const maxPuts = 4;

@@ -37,6 +37,7 @@ import { NativeSession } from './native/native-session.ts';
 import type { NativeSocket } from './native/native-socket.ts';
 import { SharedEvents } from './native/shared-events.ts';
 import { Utilization } from './native/utilization.ts';
+import { limitReads } from './reads/limited-store.ts';
 import type { SearchPort } from './reads/message-search.ts';
 import type { HookServiceOptions } from './requests/hook-service.ts';
 import type { OutboundPorts } from './requests/outbound-service.ts';
@@ -96,7 +97,8 @@ export class Edge {
   readonly #unsubscribe: readonly (() => void)[];
 
   constructor(options: EdgeOptions) {
-    const { engine, clock, random, logger, view, store, bus, config, hasher, secureBytes } = options;
+    const { engine, clock, random, logger, view, bus, config, hasher, secureBytes } = options;
+    const store = limitReads(options.store);
     this.#options = options;
     const cursors = new Cursors(clock, (advances) => this.#proposeCursors(advances));
     const acknowledger = new Acknowledger(clock, (acknowledgement) =>

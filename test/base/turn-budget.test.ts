@@ -9,7 +9,6 @@ t.test('turn budget: jobs beyond it wait, owners take turns, and no timer stays'
   const done: string[] = [];
   for (const name of ['a1', 'a2', 'a3', 'a4', 'a5', 'a6', 'b1'])
     void budget.run(name < 'b' ? a : b, () => done.push(name));
-  t.strictSame([budget.waitingOf(a), budget.waitingOf(b)], [3, 1]);
   for (const expected of ['a1 a2 a3', 'a4 b1 a5', 'a6']) {
     t.equal(done.splice(0).join(' '), expected);
     await clock.turn();

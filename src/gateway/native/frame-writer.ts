@@ -65,12 +65,16 @@ export class FrameWriter {
     if (parts === null) return;
     this.#parts = null;
     this.#pushBytes = 0;
-    if (this.#socket.readyState !== this.#socket.OPEN) return;
+    if (!this.isOpen) return;
     this.#send(this.#ports.packer.pack(parts), (error) => this.#sent(pushBytes, error ?? null));
     if (this.#socket.bufferedAmount > highWaterBytes && !this.#paused) {
       this.#paused = true;
       this.#socket.pause();
     }
+  }
+
+  get isOpen(): boolean {
+    return this.#socket.readyState === this.#socket.OPEN;
   }
 
   get lags(): boolean {
@@ -80,10 +84,10 @@ export class FrameWriter {
   /** Resolves with true when the connection accepts more, with false when it closed. */
   async drained(): Promise<boolean> {
     this.flush();
-    while (this.#socket.readyState === this.#socket.OPEN && this.#socket.bufferedAmount > highWaterBytes) {
+    while (this.isOpen && this.#socket.bufferedAmount > highWaterBytes) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     }
-    return this.#socket.readyState === this.#socket.OPEN;
+    return this.isOpen;
   }
 
   /** Calls `taken` after the last frame, and so after all. */

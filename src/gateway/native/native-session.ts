@@ -10,7 +10,6 @@ import { isCompactFrame } from '../../protocol/compact-frames.ts';
 import type { Correlation, Hello, NumberedRequest, QueryRequest } from '../../protocol/native.ts';
 import { nativeVersion } from '../../protocol/native.ts';
 import { type NativeInput, parseNative } from '../../protocol/native-codec.ts';
-import { isListRead } from '../../protocol/request-kinds.ts';
 import type { Reply, Success } from '../../protocol/requests.ts';
 import type { Admission } from '../connections/address-limits.ts';
 import { ConnectionContext } from '../connections/context.ts';
@@ -28,7 +27,7 @@ import { type ClosingCode, closeCodeOf, EventHints, textOf } from './native-fram
 import { NativeOutput } from './native-output.ts';
 import type { NativeSocket } from './native-socket.ts';
 import { NativeWatch } from './native-watch.ts';
-import { replyInPages } from './paged-replies.ts';
+import { ReadRunner } from './read-runner.ts';
 import { SilenceWatch } from './silence-watch.ts';
 
 /** Time limit for the closing handshake. */
@@ -42,6 +41,7 @@ export class NativeSession {
   readonly #admission: Admission;
   readonly #writer: FrameWriter;
   readonly #output: NativeOutput;
+  #reads: ReadRunner | null = null;
   #watch: NativeWatch | null = null;
   #state: 'awaiting-hello' | 'authenticating' | 'open' | 'draining' | 'closing' = 'awaiting-hello';
   #context: ConnectionContext;
@@ -285,19 +285,25 @@ export class NativeSession {
       this.#reply(correlation, rejection('TOO_MANY_IN_FLIGHT'));
       return;
     }
-    if ('q' in request && (request.op === 'history' || isListRead(request))) {
+    if (!('n' in request)) {
       const connection = { context: this.#context, writer: this.#writer, output: this.#output };
-      void replyInPages(this.#dependencies, connection, request, (reply) =>
-        this.#reply(correlation, reply),
-      ).then(() => this.#inFlight.end());
+      this.#reads ??= new ReadRunner(this.#dependencies, connection);
+      void this.#reads
+        .run(request, (reply) => this.#finish(correlation, reply))
+        .then(() => this.#inFlight.end());
       return;
     }
-    const numbering = 'n' in request ? this.#numbering(request) : null;
-    void this.#dependencies.service.execute(this.#context, request, numbering).then((reply) => {
-      this.#reply(correlation, reply);
-      if (reply.kind === 'receipt') this.#changed(reply.value);
-      this.#inFlight.end();
-    });
+    void this.#dependencies.service
+      .execute(this.#context, request, this.#numbering(request))
+      .then((reply) => {
+        this.#finish(correlation, reply);
+        this.#inFlight.end();
+      });
+  }
+
+  #finish(correlation: Correlation, reply: Reply): void {
+    this.#reply(correlation, reply);
+    if (reply.kind === 'receipt') this.#changed(reply.value);
   }
 
   #changed(value: Success): void {

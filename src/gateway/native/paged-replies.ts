@@ -6,12 +6,13 @@ import type { ListRequest } from '../../protocol/request-kinds.ts';
 import type { MessageEntry, Reply } from '../../protocol/requests.ts';
 import type { ConnectionContext } from '../connections/context.ts';
 import { readRejection } from '../requests/replies.ts';
+import type { WaitForTurn } from '../requests/service.ts';
 import type { FrameWriter } from './frame-writer.ts';
 import type { NativeDependencies } from './native-dependencies.ts';
 import { causeOf, staleMarkOf } from './native-frames.ts';
 import type { NativeOutput } from './native-output.ts';
 
-interface Connection {
+export interface Connection {
   readonly context: ConnectionContext;
   readonly writer: FrameWriter;
   readonly output: NativeOutput;
@@ -22,11 +23,12 @@ export async function replyInPages(
   { service, logger }: NativeDependencies,
   { context, writer, output }: Connection,
   request: Extract<QueryRequest, { op: 'history' }> | (ListRequest & { readonly q: number }),
+  waitForTurn: WaitForTurn,
   finish: (reply: Reply) => void,
 ): Promise<void> {
   const { q } = request;
   if (request.op !== 'history') {
-    for await (const { reply, more } of service.listReplies(context, request)) {
+    for await (const { reply, more } of service.listReplies(context, request, waitForTurn)) {
       if (!more) finish(reply);
       else if (!(await output.replyInPart(q, reply))) break;
     }
@@ -34,7 +36,7 @@ export async function replyInPages(
   }
   // A running login decides what the session may read.
   if (context.identityChange !== null) await context.identityChange;
-  const pages = await service.historyPages(context, request);
+  const pages = await service.historyPages(context, request, waitForTurn);
   if ('kind' in pages) return finish(pages);
   try {
     await writePages(writer, { q, ...staleMarkOf(request) }, pages);

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { KIB, MIB } from '../../base/limits.ts';
+import { Semaphore } from '../../base/semaphore.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
-import { Semaphore } from '../../files/semaphore.ts';
 import type { Preview } from '../../protocol/operations/outbound.ts';
 import { RetryLaterError } from '../http/problems.ts';
 import { RequestLimits } from '../http/request-limits.ts';

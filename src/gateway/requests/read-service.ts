@@ -15,7 +15,7 @@ import type { ConnectionContext } from '../connections/context.ts';
 import { ConversationReads, type PresenceView } from '../reads/conversation-reads.ts';
 import type { HistoryReader } from '../reads/history.ts';
 import { MessageSearch, type SearchPort } from '../reads/message-search.ts';
-import { type ListPage, ListPager, pageItems } from '../reads/name-lists.ts';
+import { type ListPage, ListPager } from '../reads/name-lists.ts';
 import { listUsers, PeopleReads, readPicture } from '../reads/people-reads.ts';
 import { ThreadReads } from '../reads/thread-reads.ts';
 import type { AccountService } from './account-service.ts';
@@ -44,8 +44,6 @@ export interface ReadServiceOptions {
 type OwnRead = Exclude<ReadRequest['op'], ListRequest['op'] | 'profile' | 'online' | 'preview'>;
 
 const turnBudgetMs = 10;
-/** Waiting lists of one connection at which a long `online` is refused. Limits memory, since that reply has no pages. */
-export const maxWaitingOnline = 16;
 
 export class ReadService {
   readonly #options: ReadServiceOptions;
@@ -56,7 +54,6 @@ export class ReadService {
   readonly #pager: ListPager;
   /** For lists that have no pages. */
   readonly #budget: TurnBudget;
-  #lastOnline = 0;
 
   constructor(options: ReadServiceOptions) {
     const { view, presence, history, search = null } = options;
@@ -79,7 +76,7 @@ export class ReadService {
       case 'preview':
         return receipt({ op: 'preview', preview: await outbound.preview(context, request.url) });
       case 'online':
-        return receipt(await this.#online(context));
+        return receipt({ op: 'online', online: await this.#budget.run(context, () => this.#reads.online()) });
       default:
         if (context.identity === null) return rejection('AUTH_REQUIRED');
         return receipt(await this.#readOwn(context, context.identity.account, request));
@@ -114,16 +111,6 @@ export class ReadService {
       earlier.push(value);
     }
     assert(false, 'a list has a last page');
-  }
-
-  #online(context: ConnectionContext): Promise<Success> {
-    if (this.#lastOnline > pageItems && this.#budget.waitingOf(context) >= maxWaitingOnline)
-      throw new CodedError('BUSY');
-    return this.#budget.run(context, () => {
-      const online = this.#reads.online();
-      this.#lastOnline = online.length;
-      return { op: 'online', online };
-    });
   }
 
   async #readOwn(

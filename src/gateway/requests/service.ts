@@ -75,6 +75,9 @@ export interface ServiceOptions {
   readonly search?: SearchPort | null;
 }
 
+/** Awaited between the barrier of a read and its work. May reject with `CodedError`. */
+export type WaitForTurn = () => Promise<void>;
+
 export class Service {
   readonly history: HistoryReader;
   readonly accounts: AccountService;
@@ -146,12 +149,17 @@ export class Service {
    * Never rejects. Changes of one connection are proposed in the order of the calls; they wait while an exclusive one (`isExclusive`) is
    * running.
    */
-  execute(context: ConnectionContext, asked: ClientRequest, numbering: Numbering | null): Promise<Reply> {
+  execute(
+    context: ConnectionContext,
+    asked: ClientRequest,
+    numbering: Numbering | null,
+    turn?: WaitForTurn,
+  ): Promise<Reply> {
     const request = withPreparedNames(asked);
     const decides = exclusive.has(request.op) || (request.op === 'send' && request.thread !== undefined);
-    if (context.identityChange === null && !decides) return this.#run(context, request, numbering);
+    if (context.identityChange === null && !decides) return this.#run(context, request, numbering, turn);
     const before = context.identityChange ?? Promise.resolve();
-    const running = before.then(() => this.#run(context, request, numbering));
+    const running = before.then(() => this.#run(context, request, numbering, turn));
     if (decides) {
       const identityChange: Promise<void> = running.then(() => {
         if (context.identityChange === identityChange) context.identityChange = null;
@@ -165,6 +173,7 @@ export class Service {
   async historyPages(
     context: ConnectionContext,
     asked: HistoryRequest,
+    turn?: WaitForTurn,
   ): Promise<AsyncGenerator<readonly MessageEntry[], void, void> | Reply> {
     if (context.identity === null) return rejection('AUTH_REQUIRED');
     const barred = scopeFault(context.identity, asked.op);
@@ -173,6 +182,7 @@ export class Service {
     this.#options.counters.reads += 1;
     try {
       await this.#barrier.passFor(request);
+      await turn?.();
       // Entries applied meanwhile may have ended the session or deleted the account.
       if (context.identity === null) return rejection('AUTH_REQUIRED');
       return this.history.pages(context.identity.account, request);
@@ -185,11 +195,13 @@ export class Service {
   async *listReplies(
     context: ConnectionContext,
     asked: ListRequest,
+    turn?: WaitForTurn,
   ): AsyncGenerator<{ readonly reply: Reply; readonly more: boolean }, void, void> {
     if (context.identityChange !== null) await context.identityChange;
     const request = withPreparedNames(asked);
     try {
-      const barred = scopeFault(context.identity, request.op) ?? (await this.#admitRead(context, request));
+      const barred =
+        scopeFault(context.identity, request.op) ?? (await this.#admitRead(context, request, turn));
       if (barred !== null) return yield { reply: barred, more: false };
       for await (const { value, more } of this.#reads.pages(context, request))
         yield { reply: labelled(request, { kind: 'receipt', value }), more };
@@ -208,11 +220,16 @@ export class Service {
     return this.#barrier.pass(patienceMs);
   }
 
-  #run(context: ConnectionContext, request: ClientRequest, numbering: Numbering | null): Promise<Reply> {
+  #run(
+    context: ConnectionContext,
+    request: ClientRequest,
+    numbering: Numbering | null,
+    turn?: WaitForTurn,
+  ): Promise<Reply> {
     const barred = scopeFault(context.identity, request.op);
     if (barred !== null) return Promise.resolve(barred);
     const reply = isRead(request)
-      ? this.#read(context, request).then((read) => labelled(request, read))
+      ? this.#read(context, request, turn).then((read) => labelled(request, read))
       : this.#change(context, request, numbering);
     return reply.catch((error: unknown) => this.#failed(error, context, request, numbering));
   }
@@ -320,17 +337,22 @@ export class Service {
     return this.#proposer.propose(context, command, numbering);
   }
 
-  async #read(context: ConnectionContext, request: ReadRequest): Promise<Reply> {
-    return (await this.#admitRead(context, request)) ?? (await this.#reads.answer(context, request));
+  async #read(context: ConnectionContext, request: ReadRequest, turn?: WaitForTurn): Promise<Reply> {
+    return (await this.#admitRead(context, request, turn)) ?? (await this.#reads.answer(context, request));
   }
 
   /** Passes the barrier. Null: the read may be answered. */
-  async #admitRead(context: ConnectionContext, request: ReadRequest): Promise<Reply | null> {
+  async #admitRead(
+    context: ConnectionContext,
+    request: ReadRequest,
+    turn?: WaitForTurn,
+  ): Promise<Reply | null> {
     const { policy, counters } = this.#options;
     counters.reads += 1;
     const hidden = !isPublic(request, policy);
     if (hidden && context.identity === null) return rejection('AUTH_REQUIRED');
     await this.#barrier.passFor(request);
+    await turn?.();
     // Entries applied meanwhile may have ended the session or deleted the account.
     return hidden && context.identity === null ? rejection('AUTH_REQUIRED') : null;
   }

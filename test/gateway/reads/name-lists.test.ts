@@ -167,5 +167,5 @@ t.test('lists: a node answers long ones over every protocol, and other requests 
   const asked = Array.from({ length: maxWaitingLists + 1 }, (_, q) => ({ op: 'search', pattern: '*x', q }));
   raw.send(asked);
   const replies = await Promise.all(asked.map(({ q }) => raw.next((frame) => frame.q === q)));
-  t.same(replies.map(({ code }) => code).filter(Boolean), ['BUSY'], 'their number is bounded');
+  t.same(replies.map(({ code }) => code).filter(Boolean), [], 'one connection cannot fill the queue');
 });

@@ -1,22 +1,17 @@
 /** Lists without pages, asked for by many at once. */
 import t from 'tap';
 import { ConnectionContext } from '../../../src/gateway/connections/context.ts';
-import { pageItems } from '../../../src/gateway/reads/name-lists.ts';
-import {
-  maxWaitingOnline,
-  ReadService,
-  type ReadServiceOptions,
-} from '../../../src/gateway/requests/read-service.ts';
+import { ReadService, type ReadServiceOptions } from '../../../src/gateway/requests/read-service.ts';
 import { World } from '../../chat/support/world.ts';
 import { TurnClock } from '../../harness/turn-clock.ts';
 import { settle } from '../../harness/virtual-clock.ts';
 
 /** Each list takes a whole turn. */
-function scene(online: number) {
+function scene() {
   const world = new World();
   const account = world.register('ann');
   const clock = new TurnClock(100);
-  const presence = { online: () => Array(online).fill({ account, sinceMs: 1 }) };
+  const presence = { online: () => [{ account, sinceMs: 1 }] };
   const reads = new ReadService({ view: world.machine, clock, presence } as unknown as ReadServiceOptions);
   const connect = () =>
     Object.assign(new ConnectionContext(null, null), { identity: { account, name: 'ann' } });
@@ -25,7 +20,7 @@ function scene(online: number) {
 
 t.test('whole lists: they are spread over turns, and one connection does not starve another', async (t) => {
   for (const op of ['online', 'conversations', 'threads'] as const) {
-    const { clock, reads, connect } = scene(1);
+    const { clock, reads, connect } = scene();
     const [eager, other] = [connect(), connect()];
     const answered: unknown[] = [];
     for (const context of [...Array(50).fill(eager), other])
@@ -35,14 +30,4 @@ t.test('whole lists: they are spread over turns, and one connection does not sta
     while (clock.timers > 0) await clock.turn();
     t.strictSame([answered.length, answered.indexOf(other)], [51, 2], op);
   }
-});
-
-t.test('whole lists: few lists of a crowd may wait for one connection', async (t) => {
-  const { clock, reads, connect } = scene(pageItems + 1);
-  const eager = connect();
-  const admitted = Array.from({ length: 1 + maxWaitingOnline }, () => reads.answer(eager, { op: 'online' }));
-  await t.rejects(reads.answer(eager, { op: 'online' }), { code: 'BUSY' });
-  admitted.push(reads.answer(connect(), { op: 'online' }));
-  while (clock.timers > 0) await clock.turn();
-  await t.resolves(Promise.all(admitted));
 });

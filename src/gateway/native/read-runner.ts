@@ -1,0 +1,44 @@
+import { CodedError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { Semaphore } from '../../base/semaphore.ts';
+import type { QueryRequest } from '../../protocol/native.ts';
+import { isListRead } from '../../protocol/request-kinds.ts';
+import type { Reply } from '../../protocol/requests.ts';
+import type { NativeDependencies } from './native-dependencies.ts';
+import { type Connection, replyInPages } from './paged-replies.ts';
+
+export const readsAtOnce = 16;
+/** These cost next to nothing, or wait for another server under a limit of their own. */
+const unlimited: ReadonlySet<QueryRequest['op']> = new Set(['typing', 'watch', 'preview']);
+
+/**
+ * Answers the reads of one connection a few at a time, and only as fast as the client takes the replies. They wait after their barrier, so
+ * that they share its round trip.
+ */
+export class ReadRunner {
+  readonly #dependencies: NativeDependencies;
+  readonly #connection: Connection;
+  readonly #running = new Semaphore(readsAtOnce, limits.inFlightPerSession);
+
+  constructor(dependencies: NativeDependencies, connection: Connection) {
+    this.#dependencies = dependencies;
+    this.#connection = connection;
+  }
+
+  /** `finish` writes a whole reply, a rejection, or the last page of a list. */
+  async run(request: QueryRequest, finish: (reply: Reply) => void): Promise<void> {
+    const { context, writer } = this.#connection;
+    let isRunning = false;
+    const waitForTurn = async (): Promise<void> => {
+      if (unlimited.has(request.op)) return;
+      await this.#running.acquire();
+      isRunning = true;
+      if (writer.lags) await writer.drained();
+      if (!writer.isOpen) throw new CodedError('UNAVAILABLE');
+    };
+    if (request.op === 'history' || isListRead(request))
+      await replyInPages(this.#dependencies, this.#connection, request, waitForTurn, finish);
+    else finish(await this.#dependencies.service.execute(context, request, null, waitForTurn));
+    if (isRunning) this.#running.release();
+  }
+}
