@@ -49,7 +49,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/gateway/native/frame-writer.ts': { highWaterBytes: fewEntriesBytes },
   'src/gateway/native/load-notice.ts': { crowdConnections: few },
   'src/gateway/native/read-runner.ts': { readsAtOnce: few },
-  'src/gateway/native/reader-progress.ts': { sentMessages: [4, 8] },
+  'src/gateway/native/reader-progress.ts': { sentRuns: [4, 8] },
   'src/gateway/reads/history.ts': { pageRecords: few },
   'src/gateway/reads/limited-store.ts': { storeReadsAtOnce: few },
   'src/replication/formats/peer-frames.ts': { FRAME_TARGET_BYTES: fewEntriesBytes },

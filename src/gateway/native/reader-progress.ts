@@ -46,29 +46,40 @@ export class ReaderProgress {
   }
 }
 
-/** Above it, only the newest message of each conversation is remembered: its cursor then moves later, never too early. */
-const sentMessages = 4_096;
+/** Above it, only the newest run of each conversation is remembered: its cursor then moves later, never too early. */
+const sentRuns = 4_096;
 /** Longer arrays are freed when they become empty. */
 const keptSlots = 16;
 
-/** Remembers which message was sent with which log index until the client acknowledges it. */
+/**
+ * Remembers which message was sent with which log index until the client acknowledges it. Messages that follow each other in the
+ * log and in their conversation share a slot, since a burst to a crowd is remembered for each reader.
+ */
 export class Acknowledgements {
   /**
-   * Parallel, ascending by index up to `#count`. Their slots are reused: anything that is allocated for a message lives until its
-   * acknowledgement, which is long enough to reach the old generation.
+   * The last message and the length of each run, ascending by index up to `#count`. Their slots are reused: anything that is allocated
+   * for a message lives until its acknowledgement, which is long enough to reach the old generation.
    */
   #indexes: number[] = [];
   #conversations: ConversationId[] = [];
   #sequences: number[] = [];
+  #lengths: number[] = [];
   #count = 0;
 
   /** `index` must not decrease. */
-  note(index: number, conversation: ConversationId, sequence: number): void {
-    const at = this.#count++;
+  note(index: number, conversation: ConversationId, sequence: number, length = 1): void {
+    const last = this.#count - 1;
+    const continues =
+      last >= 0 &&
+      this.#indexes[last] === index - length &&
+      this.#sequences[last] === sequence - length &&
+      this.#conversations[last] === conversation;
+    const at = continues ? last : this.#count++;
+    this.#lengths[at] = length + (continues ? (this.#lengths[at] ?? 0) : 0);
     this.#indexes[at] = index;
     this.#conversations[at] = conversation;
     this.#sequences[at] = sequence;
-    if (this.#count > sentMessages) this.#coarsen();
+    if (this.#count > sentRuns) this.#coarsen();
   }
 
   /** Highest newly acknowledged sequence of each conversation. */
@@ -78,6 +89,14 @@ export class Acknowledgements {
     // Sequences ascend within a conversation.
     for (; done < this.#count && (this.#indexes[done] ?? 0) <= index; done++)
       reached.set(this.#conversations[done] ?? '', this.#sequences[done] ?? 0);
+    if (done < this.#count) {
+      // The index may lie within the next run.
+      const left = (this.#indexes[done] ?? 0) - index;
+      if (left < (this.#lengths[done] ?? 0)) {
+        reached.set(this.#conversations[done] ?? '', (this.#sequences[done] ?? 0) - left);
+        this.#lengths[done] = left;
+      }
+    }
     if (done > 0) this.#removeFirst(done);
     return reached;
   }
@@ -86,21 +105,28 @@ export class Acknowledgements {
     const end = this.#count;
     this.#count = 0;
     for (let at = count; at < end; at++)
-      this.note(this.#indexes[at] ?? 0, this.#conversations[at] ?? '', this.#sequences[at] ?? 0);
+      this.note(
+        this.#indexes[at] ?? 0,
+        this.#conversations[at] ?? '',
+        this.#sequences[at] ?? 0,
+        this.#lengths[at],
+      );
     if (this.#count > 0 || this.#indexes.length <= keptSlots) return;
     this.#indexes = [];
     this.#conversations = [];
     this.#sequences = [];
+    this.#lengths = [];
   }
 
   /** All slots are in use. */
   #coarsen(): void {
     const newest = new Map(this.#conversations.map((conversation, at) => [conversation, at]));
-    const kept = new Set([...newest.values()].sort((a, b) => a - b).slice(-sentMessages / 2));
+    const kept = new Set([...newest.values()].sort((a, b) => a - b).slice(-sentRuns / 2));
     const isKept = (_value: unknown, at: number): boolean => kept.has(at);
     this.#indexes = this.#indexes.filter(isKept);
     this.#conversations = this.#conversations.filter(isKept);
     this.#sequences = this.#sequences.filter(isKept);
+    this.#lengths = this.#lengths.filter(isKept);
     this.#count = kept.size;
   }
 }
