@@ -83,8 +83,10 @@ export class ServerPool {
   constructor(seeds: readonly Seed[], random: Random) {
     this.#random = random;
     this.#entries = [];
-    for (const { host, port, isProxy = false } of seeds.slice(0, maxServers)) {
-      const address = { host, port };
+    for (const seed of seeds.slice(0, maxServers)) {
+      const { host, port, isProxy = false } = seed;
+      // A program's own dialer may use further fields of its seeds.
+      const address = seed.isProxy === undefined ? seed : { host, port };
       if (this.#at(address) === undefined) this.#insert({ address, id: null, seed: true, isProxy });
     }
   }

@@ -18,13 +18,13 @@ const closeTimeoutMs = 500;
 export function dialerFor(trust: Trust, lookup = cachedLookup()): Dialer {
   if (trust.kind === 'plain')
     return {
-      dial: (address, listener, reachMs = timings.dialMs) =>
-        dial({ ...address, lookup, ...attemptOptions(reachMs) }, listener, null),
+      dial: ({ host, port }, listener, reachMs = timings.dialMs) =>
+        dial({ host, port, lookup, ...attemptOptions(reachMs) }, listener, null),
     };
   return {
     openMs: timings.secureDialMs,
-    dial: (address, listener, reachMs = timings.dialMs) =>
-      dialSecure({ ...address, lookup }, listener, trust, reachMs),
+    dial: ({ host, port }, listener, reachMs = timings.dialMs) =>
+      dialSecure({ host, port, lookup }, listener, trust, reachMs),
   };
 }
 

@@ -153,3 +153,8 @@ t.test('server pool: clients with one seed spread over the other members', async
   });
   t.same([...new Set(chosen)].sort(), [2, 3]);
 });
+
+t.test('server pool: a dialer gets the seed as the program gave it', async (t) => {
+  const seed = { host: '10.0.0.1', port: 7301, tunnel: 'a' };
+  t.equal(new ServerPool([seed], steady).choose(0)?.server.address, seed);
+});
