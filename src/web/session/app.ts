@@ -2,6 +2,7 @@
  * Login state of the page, and every action of the user. Independent of the DOM: writes its state to the store, which the views render.
  */
 
+import { errorTable } from '../../base/errors.ts';
 import type { Client } from '../../client/client.ts';
 import type { Outcome, RegistrationExtras, Session } from '../../client/types.ts';
 import type { Reply } from '../../protocol/requests.ts';
@@ -261,7 +262,9 @@ export class App {
   async #resume(): Promise<LoginResult> {
     for (let attempt = 1; ; attempt++) {
       const result = await this.#ports.browserLogin.resume();
-      if (result.kind !== 'unreachable' || attempt === maxResumeAttempts) return result;
+      const mayPass =
+        result.kind === 'refused' ? errorTable[result.code].retry : result.kind === 'unreachable';
+      if (!mayPass || attempt === maxResumeAttempts) return result;
       await new Promise<void>((resolve) => void this.#ports.clock.after(resumeRetryMs, resolve));
     }
   }

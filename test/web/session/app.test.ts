@@ -442,3 +442,13 @@ t.test('app: a new session shows the edits that no session has received', async 
   await clock.advance(2_000);
   t.same(messageTexts(app), ['edited']);
 });
+
+t.test('app: a page that opens on a busy node asks again before it shows the login', async (t) => {
+  const browser = new Browser();
+  browser.loginResult = () => ({ kind: 'refused', code: 'BUSY', text: '' });
+  const { store } = browser.load();
+  await browser.clock.advance(1_500);
+  t.equal(store.state.phase, 'starting');
+  await browser.clock.advance(1_000);
+  t.equal(store.state.phase, 'login');
+});
