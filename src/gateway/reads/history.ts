@@ -4,6 +4,7 @@ import { groupNameIn, lobbyName } from '../../base/addresses.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { TurnQueue } from '../../base/turn-queue.ts';
 import { decodeMessage } from '../../chat/codecs/message-codec.ts';
 import { lobbyId } from '../../chat/conversations/conversation.ts';
 import { foldName } from '../../chat/names/names.ts';
@@ -13,7 +14,7 @@ import { addressOf } from '../../delivery/catch-up.ts';
 import { type PresentMessage, type PresentPorts, presentForms } from '../../delivery/present-form.ts';
 import type { HistoryRequest } from '../../protocol/operations.ts';
 import { deletedAccountName, type MessageEntry } from '../../protocol/requests.ts';
-import type { StateStore } from '../../store/state-store.ts';
+import type { StateStore, StreamRecord } from '../../store/state-store.ts';
 import { isWithDeleted } from './conversation-reads.ts';
 import { entryOf } from './entries.ts';
 
@@ -25,6 +26,8 @@ export interface HistoryOptions {
 
 const pauseMs = 5;
 const pageRecords = 64;
+/** Reading a few records in between costs less than another read. */
+const maxPickGap = 8;
 /** JSON of the messages in one reply; the rest of the frame takes the envelope. */
 const replyBytes = limits.frameBytes - 4_096;
 
@@ -32,12 +35,14 @@ export class HistoryReader {
   readonly #view: ChatView;
   readonly #store: Pick<StateStore, 'readStream'>;
   readonly #present: PresentPorts;
+  readonly #turns: TurnQueue;
 
   constructor({ view, store, clock }: HistoryOptions) {
     this.#view = view;
     this.#store = store;
     const pause = (): Promise<void> => new Promise((resolve) => clock.after(pauseMs, resolve));
     this.#present = { view, store, pause };
+    this.#turns = new TurnQueue(clock);
   }
 
   /** Oldest first; at most as many as fit one frame. Call it after a read barrier. */
@@ -146,6 +151,10 @@ export class HistoryReader {
   /** At most one page. The caller checks whether the account may read it. */
   async page(conversation: string, from: number, to: number): Promise<MessageEntry[]> {
     const records = await this.#store.readStream(conversation, { from, to, limit: pageRecords });
+    return await this.#entriesOf(conversation, records);
+  }
+
+  async #entriesOf(conversation: string, records: readonly StreamRecord[]): Promise<MessageEntry[]> {
     const sent = records.map(({ sequence, record }) => decodeMessage(conversation, sequence, record));
     return (await presentForms(this.#present, sent)).map((one) => this.#entry(one));
   }
@@ -153,7 +162,17 @@ export class HistoryReader {
   /** The messages with these sequences that still exist, in that order. The caller checks whether the account may read them. */
   async pick(conversation: string, sequences: readonly number[]): Promise<readonly MessageEntry[]> {
     const picked: MessageEntry[] = [];
-    for (const sequence of sequences) picked.push(...(await this.page(conversation, sequence, sequence)));
+    for (const { from, to, wanted } of nearRanges(sequences)) {
+      const records = await this.#store.readStream(conversation, { from, to, limit: pageRecords });
+      picked.push(
+        ...(await this.#entriesOf(
+          conversation,
+          records.filter(({ sequence }) => wanted.has(sequence)),
+        )),
+      );
+    }
+    // A reply is encoded at once, so several long ones must not share a turn of the event loop.
+    if (picked.length > pageRecords) await this.#turns.wait();
     return picked;
   }
 
@@ -167,6 +186,24 @@ interface Range {
   readonly conversation: string;
   readonly from: number;
   readonly to: number;
+}
+
+/** Joins sequences that ascend in small steps to ranges of at most a page. */
+function nearRanges(sequences: readonly number[]) {
+  const ranges: { readonly from: number; to: number; readonly wanted: Set<number> }[] = [];
+  for (const sequence of sequences) {
+    const last = ranges.at(-1);
+    if (
+      last !== undefined &&
+      sequence > last.to &&
+      sequence - last.to <= maxPickGap &&
+      sequence - last.from < pageRecords
+    ) {
+      last.to = sequence;
+      last.wanted.add(sequence);
+    } else ranges.push({ from: sequence, to: sequence, wanted: new Set([sequence]) });
+  }
+  return ranges;
 }
 
 /** The first number below `end` from which on the condition holds, or `end`. */

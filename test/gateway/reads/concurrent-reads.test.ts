@@ -66,3 +66,20 @@ t.test(
     t.ok(reads.begun < count / 2, `${reads.begun} reads`);
   },
 );
+
+t.test('concurrent reads: a long thread takes few reads, and has only its own messages', async (t) => {
+  const { ann, reads } = await scene(t, 1);
+  const wanted = [1];
+  for (let sequence = 2; sequence <= 200; sequence++) {
+    const isReply = sequence % 3 !== 0 && (sequence < 150 || sequence > 180);
+    await ann.change({ op: 'send', to: '#lobby', text: 'x', ...(isReply && { thread: 1 }) });
+    if (isReply) wanted.push(sequence);
+  }
+  reads.begun = 0;
+  const { value } = await ann.query({ op: 'thread', conversation: 'lobby', sequence: 1, limit: 500 });
+  t.strictSame(
+    Object(value).messages.map(({ sequence }: { sequence: number }) => sequence),
+    wanted,
+  );
+  t.equal(reads.begun, 4);
+});
