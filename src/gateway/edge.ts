@@ -98,7 +98,7 @@ export class Edge {
 
   constructor(options: EdgeOptions) {
     const { engine, clock, random, logger, view, bus, config, hasher, secureBytes } = options;
-    const store = limitReads(options.store);
+    const store = limitReads(options.store, clock);
     this.#options = options;
     const cursors = new Cursors(clock, (advances) => this.#proposeCursors(advances));
     const acknowledger = new Acknowledger(clock, (acknowledgement) =>

@@ -51,7 +51,11 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/gateway/native/read-runner.ts': { readsAtOnce: few },
   'src/gateway/native/reader-progress.ts': { sentRuns: [4, 8] },
   'src/gateway/reads/history.ts': { pageRecords: few },
-  'src/gateway/reads/limited-store.ts': { storeReadsAtOnce: few },
+  'src/gateway/reads/limited-store.ts': {
+    storeReadsAtOnce: few,
+    largeReadBytes: few,
+    bytesPerTurn: fewEntriesBytes,
+  },
   'src/replication/formats/peer-frames.ts': { FRAME_TARGET_BYTES: fewEntriesBytes },
   'src/replication/membership/member-plan.ts': { CAUGHT_UP_ENTRIES: few },
   'src/replication/peers/peer-outbox.ts': { REPEATED_APPEND_BYTES: [1, 256] },

@@ -5,7 +5,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import { CodedError } from '../../base/errors.ts';
-import { encodeProposal } from '../../chat/commands/proposal-codec.ts';
+import { encodeProposal, formatOf } from '../../chat/commands/proposal-codec.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import { chargedBytes, defaultFileBounds } from '../../chat/conversations/files.ts';
 import type { FileQuota, ManifestAddress } from '../../chat/vocabulary/file-types.ts';
@@ -128,7 +128,7 @@ export class Uploads {
 
   async #propose(account: AccountId, command: Command): Promise<void> {
     const proposal = encodeProposal({ numbering: null, actor: { account, session: null }, command });
-    const outcome = await this.#options.engine.propose(proposal);
+    const outcome = await this.#options.engine.propose(proposal, formatOf(command), account);
     switch (outcome.kind) {
       case 'applied':
         if (!outcome.result.ok) throw new CodedError(outcome.result.code);

@@ -1,7 +1,6 @@
 /** Clients that ask for much at once. */
 import t, { type Test } from 'tap';
 import { readsAtOnce } from '../../../src/gateway/native/read-runner.ts';
-import { storeReadsAtOnce } from '../../../src/gateway/reads/limited-store.ts';
 import { metric, startNodes } from '../../harness/gateway.ts';
 import { NativeClient } from '../../harness/native-client.ts';
 import { until } from '../../harness/until.ts';
@@ -44,7 +43,7 @@ t.test('concurrent reads: all are answered, a few at a time, and other clients m
     const ends = await Promise.all(many.map(({ q }) => client.next((frame) => frame.q === q && !frame.more)));
     t.ok(ends.every(({ ok }) => ok));
   }
-  t.equal(reads.most, storeReadsAtOnce);
+  t.ok(reads.most <= 2 * readsAtOnce, `${reads.most} at once`);
 });
 
 t.test(
