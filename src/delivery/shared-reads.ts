@@ -1,6 +1,7 @@
 import type { Clock } from '../base/clock.ts';
 import { MIB } from '../base/limits.ts';
 import type { StateStore, StreamRecord } from '../store/state-store.ts';
+import { RecordPacer } from './record-pacer.ts';
 
 export const blockRecords = 64;
 export const maxBlocks = 1_024;
@@ -26,6 +27,8 @@ export interface SharedStream {
 export class SharedReads {
   readonly #store: Pick<StateStore, 'readStream'>;
   readonly #clock: Clock;
+  /** All readers of a block would otherwise go on in the same turn. */
+  readonly #pacer: RecordPacer;
   readonly #blocks = new Map<string, Block>();
   /** Read since the blocks were last cleared. */
   #bytes = 0;
@@ -33,6 +36,7 @@ export class SharedReads {
   constructor(store: Pick<StateStore, 'readStream'>, clock: Clock) {
     this.#store = store;
     this.#clock = clock;
+    this.#pacer = new RecordPacer(clock);
   }
 
   /** Like `StateStore.readStream`, for a range up to `source.last`. The result may end early, with its block. */
@@ -43,7 +47,8 @@ export class SharedReads {
     const { from, to, limit } = range;
     const block = this.#blockOf(source, from - ((from - 1) % blockRecords));
     if (block === null) return await this.#store.readStream(source.stream, range);
-    return (await block.records).filter(({ sequence }) => sequence >= from && sequence <= to).slice(0, limit);
+    const wanted = (await block.records).filter(({ sequence }) => sequence >= from && sequence <= to);
+    return this.#pacer.pace(wanted.slice(0, limit));
   }
 
   /** Null if there is no room for it. */

@@ -1,10 +1,11 @@
 import fc from 'fast-check';
 import t from 'tap';
 import { readMissed } from '../../src/delivery/catch-up.ts';
+import { bytesPerTurn } from '../../src/delivery/record-pacer.ts';
 import { blockRecords, keptMs, maxBlocks, maxBytes, SharedReads } from '../../src/delivery/shared-reads.ts';
 import type { ReadRange } from '../../src/store/staged-reader.ts';
 import { textOf } from '../chat/support/world.ts';
-import { VirtualClock } from '../harness/virtual-clock.ts';
+import { settle, VirtualClock } from '../harness/virtual-clock.ts';
 import { World } from './support/outbox-world.ts';
 
 /** The texts that the second account has missed after a log index. */
@@ -56,7 +57,10 @@ t.test('shared reads: a crowd that missed many messages of a busy group reads ea
   const waves = 5;
   for (let wave = 0; wave < waves; wave++) {
     send();
-    const all = await Promise.all(Array.from({ length: 20 }, (_, seen) => missed(world, index + seen)));
+    const reading = Promise.all(Array.from({ length: 20 }, (_, seen) => missed(world, index + seen)));
+    await settle();
+    await world.clock.advance(10);
+    const all = await reading;
     t.strictSame(
       all,
       all.map((_, seen) => sent.slice(seen)),
@@ -128,4 +132,14 @@ t.test('shared reads: a failed read is not kept', async (t) => {
   await t.rejects(read('s', 1), /cannot read/);
   store.fails = false;
   t.strictSame(await read('s', 1), [1]);
+});
+
+t.test('shared reads: the readers of a large block get it over several turns', async (t) => {
+  const { clock, read } = fakeStore(bytesPerTurn / 4 / blockRecords);
+  let served = 0;
+  for (let reader = 0; reader < 10; reader++) void read('g:1', 1, blockRecords).then(() => served++);
+  await settle();
+  t.equal(served, 4);
+  await clock.advance(10);
+  t.equal(served, 10);
 });

@@ -1,5 +1,6 @@
 import t from 'tap';
-import { bytesPerTurn, limitReads, storeReadsAtOnce } from '../../../src/gateway/reads/limited-store.ts';
+import { bytesPerTurn } from '../../../src/delivery/record-pacer.ts';
+import { limitReads, storeReadsAtOnce } from '../../../src/gateway/reads/limited-store.ts';
 import { TurnClock } from '../../harness/turn-clock.ts';
 import { settle } from '../../harness/virtual-clock.ts';
 
