@@ -354,7 +354,9 @@ export class Service {
     await this.#barrier.passFor(request);
     await turn?.();
     // Entries applied meanwhile may have ended the session or deleted the account.
-    return hidden && context.identity === null ? rejection('AUTH_REQUIRED') : null;
+    if (hidden && context.identity === null) return rejection('AUTH_REQUIRED');
+    // A login with a token may have overtaken a public read.
+    return scopeFault(context.identity, request.op);
   }
 }
 

@@ -157,3 +157,17 @@ t.test('token: administration requires the scope admin and the account of an adm
   t.match([refused.status, await refused.json()], [403, { code: 'SCOPE_MISSING' }]);
   owner.close();
 });
+
+t.test('token: its scopes also hold for a read that began before the login', async (t) => {
+  const owner = await NativeClient.join(first.httpPort, 'early');
+  const [token] = await create(owner, 'sender', 'send');
+  const bot = await NativeClient.greet(first.httpPort, newSession());
+  const { engine } = first;
+  const { barrier } = engine;
+  engine.barrier = async () => {
+    engine.barrier = barrier;
+    await bot.change({ op: 'enter-token', token });
+  };
+  t.match(await bot.query({ op: 'groups', joined: true }), { code: 'SCOPE_MISSING' });
+  for (const client of [owner, bot]) client.close();
+});
