@@ -94,6 +94,8 @@ export class FileTransfers {
       const outcome = refusal ?? (await this.#options.send({ ...fields, op: 'send-file', to, ...file }));
       const isIncomplete = outcome.kind === 'rejection' && uploadRefusals.has(outcome.code);
       if (!isIncomplete || attempt >= maxAttempts) return outcome;
+      // The node that refused may not reach this one, which would again find nothing missing.
+      calls.useNextNode();
     }
   }
 

@@ -76,6 +76,14 @@ export class NodeCalls {
     }
   }
 
+  useNextNode(): void {
+    const current = this.#current;
+    if (current === null) return;
+    const known = this.#options.addresses();
+    const index = known.findIndex((address) => sameAddress(address, current));
+    this.#current = known[(index + 1) % known.length] ?? null;
+  }
+
   /** Also asks the other nodes while the first is silent, since its machine may be off. Only for the first call, which is small. */
   async #hedge(call: Call): Promise<HttpAnswer | null> {
     const { clock, addresses } = this.#options;
@@ -129,14 +137,9 @@ export class NodeCalls {
     if (clock.monotonicMs() - this.#succeededMs > giveUpMs) {
       throw new CallRefused('UNAVAILABLE', errorTable.UNAVAILABLE.text);
     }
-    const known = addresses();
-    const failed = this.#current;
-    if (failed !== null) {
-      this.#failures += 1;
-      const index = known.findIndex((address) => sameAddress(address, failed));
-      this.#current = known[(index + 1) % known.length] ?? null;
-    }
-    const rounds = Math.floor(this.#failures / Math.max(1, known.length));
+    if (this.#current !== null) this.#failures += 1;
+    this.useNextNode();
+    const rounds = Math.floor(this.#failures / Math.max(1, addresses().length));
     await new Promise<void>((resolve) => clock.after(backOffMs(rounds + 1, random), resolve));
   }
 }
