@@ -11,6 +11,8 @@ export class LossyOutput {
   readonly #stream: Writable;
   readonly #onLoss: (lines: number) => void;
   #lost = 0;
+  /** A full disk may have taken only the beginning of a line. */
+  #needsLineEnd = false;
 
   /** `onLoss` is called once the output works again. */
   constructor(stream: Writable, onLoss: (lines: number) => void) {
@@ -22,12 +24,19 @@ export class LossyOutput {
 
   write(line: string): void {
     if (this.#stream.writableLength > maxQueuedChars) this.#lost++;
-    else this.#stream.write(line, this.#written);
+    else {
+      this.#stream.write(this.#needsLineEnd ? `\n${line}` : line, this.#written);
+      this.#needsLineEnd = false;
+    }
   }
 
   readonly #written = (error?: Error | null): void => {
-    if (error) this.#lost++;
-    if (error || this.#lost === 0 || this.#stream.writableLength > 0) return;
+    if (error) {
+      this.#lost++;
+      this.#needsLineEnd = true;
+      return;
+    }
+    if (this.#lost === 0 || this.#stream.writableLength > 0) return;
     const lost = this.#lost;
     this.#lost = 0;
     this.#onLoss(lost);
