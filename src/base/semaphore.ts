@@ -12,10 +12,6 @@ export class Semaphore {
     this.#maxWaiting = maxWaiting;
   }
 
-  get taken(): number {
-    return this.#taken;
-  }
-
   /** Rejects with BUSY if the queue is full. */
   async run<Value>(work: () => Promise<Value>): Promise<Value> {
     const queued = this.acquire();

@@ -94,7 +94,7 @@ export class FileTransfers {
       const outcome = refusal ?? (await this.#options.send({ ...fields, op: 'send-file', to, ...file }));
       const isIncomplete = outcome.kind === 'rejection' && uploadRefusals.has(outcome.code);
       if (!isIncomplete || attempt >= maxAttempts) return outcome;
-      // The node that refused may not reach this one, which would again find nothing missing.
+      // The node that refused may have no link to the one that took the upload, so repeating it there would change nothing.
       calls.useNextNode();
     }
   }

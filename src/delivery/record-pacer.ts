@@ -8,7 +8,10 @@ const largePageBytes = 32 * KIB;
 /** The fixed cost of decoding and sending a record, as bytes. */
 const recordOverheadBytes = 512;
 
-/** Spreads large pages of records over turns of the event loop: encoding many at once would hold up the heartbeats. */
+/**
+ * Spreads large pages of records over turns of the event loop: encoding many at once would hold up the heartbeats. It counts bytes, since
+ * that work happens later in the callers, where `TurnBudget` cannot time it.
+ */
 export class RecordPacer {
   readonly #clock: Pick<Clock, 'after'>;
   /** The callers bound their number. */

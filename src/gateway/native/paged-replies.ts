@@ -6,7 +6,7 @@ import type { ListRequest } from '../../protocol/request-kinds.ts';
 import type { MessageEntry, Reply } from '../../protocol/requests.ts';
 import type { ConnectionContext } from '../connections/context.ts';
 import { readRejection } from '../requests/replies.ts';
-import type { WaitForTurn } from '../requests/service.ts';
+import type { WaitForSlot } from '../requests/service.ts';
 import type { FrameWriter } from './frame-writer.ts';
 import type { NativeDependencies } from './native-dependencies.ts';
 import { causeOf, staleMarkOf } from './native-frames.ts';
@@ -23,12 +23,12 @@ export async function replyInPages(
   { service, logger }: NativeDependencies,
   { context, writer, output }: Connection,
   request: Extract<QueryRequest, { op: 'history' }> | (ListRequest & { readonly q: number }),
-  waitForTurn: WaitForTurn,
+  waitForSlot: WaitForSlot,
   finish: (reply: Reply) => void,
 ): Promise<void> {
   const { q } = request;
   if (request.op !== 'history') {
-    for await (const { reply, more } of service.listReplies(context, request, waitForTurn)) {
+    for await (const { reply, more } of service.listReplies(context, request, waitForSlot)) {
       if (!more) finish(reply);
       else if (!(await output.replyInPart(q, reply))) break;
     }
@@ -36,7 +36,7 @@ export async function replyInPages(
   }
   // A running login decides what the session may read.
   if (context.identityChange !== null) await context.identityChange;
-  const pages = await service.historyPages(context, request, waitForTurn);
+  const pages = await service.historyPages(context, request, waitForSlot);
   if ('kind' in pages) return finish(pages);
   try {
     await writePages(writer, { q, ...staleMarkOf(request) }, pages);

@@ -29,7 +29,7 @@ export class ReadRunner {
   async run(request: QueryRequest, finish: (reply: Reply) => void): Promise<void> {
     const { context, writer } = this.#connection;
     let isRunning = false;
-    const waitForTurn = async (): Promise<void> => {
+    const waitForSlot = async (): Promise<void> => {
       if (unlimited.has(request.op)) return;
       await this.#running.acquire();
       isRunning = true;
@@ -37,8 +37,8 @@ export class ReadRunner {
       if (!writer.isOpen) throw new CodedError('UNAVAILABLE');
     };
     if (request.op === 'history' || isListRead(request))
-      await replyInPages(this.#dependencies, this.#connection, request, waitForTurn, finish);
-    else finish(await this.#dependencies.service.execute(context, request, null, waitForTurn));
+      await replyInPages(this.#dependencies, this.#connection, request, waitForSlot, finish);
+    else finish(await this.#dependencies.service.execute(context, request, null, waitForSlot));
     if (isRunning) this.#running.release();
   }
 }

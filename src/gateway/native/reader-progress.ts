@@ -53,7 +53,7 @@ const keptSlots = 16;
 
 /**
  * Remembers which message was sent with which log index until the client acknowledges it. Messages that follow each other in the
- * log and in their conversation share a slot, since a burst to a crowd is remembered for each reader.
+ * log and in their conversation form a run and share a slot, which saves memory when a crowd gets a burst.
  */
 export class Acknowledgements {
   /**

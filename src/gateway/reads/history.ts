@@ -164,12 +164,8 @@ export class HistoryReader {
     const picked: MessageEntry[] = [];
     for (const { from, to, wanted } of nearRanges(sequences)) {
       const records = await this.#store.readStream(conversation, { from, to, limit: pageRecords });
-      picked.push(
-        ...(await this.#entriesOf(
-          conversation,
-          records.filter(({ sequence }) => wanted.has(sequence)),
-        )),
-      );
+      const kept = records.filter(({ sequence }) => wanted.has(sequence));
+      picked.push(...(await this.#entriesOf(conversation, kept)));
     }
     // A reply is encoded at once, so several long ones must not share a turn of the event loop.
     if (picked.length > pageRecords) await this.#turns.wait();

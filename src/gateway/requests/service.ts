@@ -76,7 +76,7 @@ export interface ServiceOptions {
 }
 
 /** Awaited between the barrier of a read and its work. May reject with `CodedError`. */
-export type WaitForTurn = () => Promise<void>;
+export type WaitForSlot = () => Promise<void>;
 
 export class Service {
   readonly history: HistoryReader;
@@ -153,13 +153,14 @@ export class Service {
     context: ConnectionContext,
     asked: ClientRequest,
     numbering: Numbering | null,
-    turn?: WaitForTurn,
+    waitForSlot?: WaitForSlot,
   ): Promise<Reply> {
     const request = withPreparedNames(asked);
     const decides = exclusive.has(request.op) || (request.op === 'send' && request.thread !== undefined);
-    if (context.identityChange === null && !decides) return this.#run(context, request, numbering, turn);
+    if (context.identityChange === null && !decides)
+      return this.#run(context, request, numbering, waitForSlot);
     const before = context.identityChange ?? Promise.resolve();
-    const running = before.then(() => this.#run(context, request, numbering, turn));
+    const running = before.then(() => this.#run(context, request, numbering, waitForSlot));
     if (decides) {
       const identityChange: Promise<void> = running.then(() => {
         if (context.identityChange === identityChange) context.identityChange = null;
@@ -173,7 +174,7 @@ export class Service {
   async historyPages(
     context: ConnectionContext,
     asked: HistoryRequest,
-    turn?: WaitForTurn,
+    waitForSlot?: WaitForSlot,
   ): Promise<AsyncGenerator<readonly MessageEntry[], void, void> | Reply> {
     if (context.identity === null) return rejection('AUTH_REQUIRED');
     const barred = scopeFault(context.identity, asked.op);
@@ -182,7 +183,7 @@ export class Service {
     this.#options.counters.reads += 1;
     try {
       await this.#barrier.passFor(request);
-      await turn?.();
+      await waitForSlot?.();
       // Entries applied meanwhile may have ended the session or deleted the account.
       if (context.identity === null) return rejection('AUTH_REQUIRED');
       return this.history.pages(context.identity.account, request);
@@ -195,13 +196,13 @@ export class Service {
   async *listReplies(
     context: ConnectionContext,
     asked: ListRequest,
-    turn?: WaitForTurn,
+    waitForSlot?: WaitForSlot,
   ): AsyncGenerator<{ readonly reply: Reply; readonly more: boolean }, void, void> {
     if (context.identityChange !== null) await context.identityChange;
     const request = withPreparedNames(asked);
     try {
       const barred =
-        scopeFault(context.identity, request.op) ?? (await this.#admitRead(context, request, turn));
+        scopeFault(context.identity, request.op) ?? (await this.#admitRead(context, request, waitForSlot));
       if (barred !== null) return yield { reply: barred, more: false };
       for await (const { value, more } of this.#reads.pages(context, request))
         yield { reply: labelled(request, { kind: 'receipt', value }), more };
@@ -224,12 +225,12 @@ export class Service {
     context: ConnectionContext,
     request: ClientRequest,
     numbering: Numbering | null,
-    turn?: WaitForTurn,
+    waitForSlot?: WaitForSlot,
   ): Promise<Reply> {
     const barred = scopeFault(context.identity, request.op);
     if (barred !== null) return Promise.resolve(barred);
     const reply = isRead(request)
-      ? this.#read(context, request, turn).then((read) => labelled(request, read))
+      ? this.#read(context, request, waitForSlot).then((read) => labelled(request, read))
       : this.#change(context, request, numbering);
     return reply.catch((error: unknown) => this.#failed(error, context, request, numbering));
   }
@@ -337,22 +338,24 @@ export class Service {
     return this.#proposer.propose(context, command, numbering);
   }
 
-  async #read(context: ConnectionContext, request: ReadRequest, turn?: WaitForTurn): Promise<Reply> {
-    return (await this.#admitRead(context, request, turn)) ?? (await this.#reads.answer(context, request));
+  async #read(context: ConnectionContext, request: ReadRequest, waitForSlot?: WaitForSlot): Promise<Reply> {
+    return (
+      (await this.#admitRead(context, request, waitForSlot)) ?? (await this.#reads.answer(context, request))
+    );
   }
 
   /** Passes the barrier. Null: the read may be answered. */
   async #admitRead(
     context: ConnectionContext,
     request: ReadRequest,
-    turn?: WaitForTurn,
+    waitForSlot?: WaitForSlot,
   ): Promise<Reply | null> {
     const { policy, counters } = this.#options;
     counters.reads += 1;
     const hidden = !isPublic(request, policy);
     if (hidden && context.identity === null) return rejection('AUTH_REQUIRED');
     await this.#barrier.passFor(request);
-    await turn?.();
+    await waitForSlot?.();
     // Entries applied meanwhile may have ended the session or deleted the account.
     if (hidden && context.identity === null) return rejection('AUTH_REQUIRED');
     // A login with a token may have overtaken a public read.

@@ -262,9 +262,9 @@ export class App {
   async #resume(): Promise<LoginResult> {
     for (let attempt = 1; ; attempt++) {
       const result = await this.#ports.browserLogin.resume();
-      const mayPass =
+      const isTemporary =
         result.kind === 'refused' ? errorTable[result.code].retry : result.kind === 'unreachable';
-      if (!mayPass || attempt === maxResumeAttempts) return result;
+      if (!isTemporary || attempt === maxResumeAttempts) return result;
       await new Promise<void>((resolve) => void this.#ports.clock.after(resumeRetryMs, resolve));
     }
   }
