@@ -15,6 +15,7 @@ import type { StateStore, StreamRecord } from '../store/state-store.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
 import { amendmentPushOf, nameOf, type PresentMessage, presentForms, readAttempts } from './present-form.ts';
 import type { RecentMessages } from './recent-messages.ts';
+import type { SharedPushes } from './shared-pushes.ts';
 import type { SharedReads, SharedStream } from './shared-reads.ts';
 
 /** Records held at once over all streams; at least one for each. */
@@ -37,6 +38,7 @@ export interface CatchUpPorts {
   readonly view: DeliveryView;
   readonly store: Pick<StateStore, 'readStream'>;
   readonly sharedReads?: SharedReads;
+  readonly sharedPushes?: SharedPushes;
   readonly recent?: RecentMessages;
   /** Waits a little. Records may reach the store shortly after their events. */
   readonly pause: () => Promise<void>;
@@ -165,14 +167,19 @@ function messagesOf(ports: CatchUpPorts, { id, kind, lastSequence, lastIndex }: 
     decode: (records) =>
       itemsOf(
         ports,
-        records.map(({ sequence, record }) => decodeMessage(id, sequence, record)),
+        records.map(
+          (one) => ports.sharedPushes?.decode(id, one) ?? decodeMessage(id, one.sequence, one.record),
+        ),
       ),
   };
 }
 
 async function itemsOf(ports: CatchUpPorts, sent: readonly Message[]): Promise<readonly Item[]> {
   const present = await presentForms(ports, sent);
-  return present.map((one) => ({ kind: 'message', index: one.message.index, push: pushOf(ports.view, one) }));
+  return present.map((one) => {
+    const push = pushOf(ports.view, one);
+    return { kind: 'message', index: one.message.index, push: ports.sharedPushes?.share(push) ?? push };
+  });
 }
 
 function amendmentFeeds({ view }: CatchUpPorts, account: AccountId, after: number | null): readonly Wanted[] {

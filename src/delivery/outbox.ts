@@ -16,6 +16,7 @@ import type { Hub } from './hub.ts';
 import type { AmendmentPush, DeliveryView, Push, Sink } from './ports.ts';
 import { withoutDeleted } from './present-form.ts';
 import type { RecentMessages } from './recent-messages.ts';
+import type { SharedPushes } from './shared-pushes.ts';
 import type { SharedReads } from './shared-reads.ts';
 import type { Subscriber } from './subscriber.ts';
 
@@ -34,6 +35,7 @@ export interface OutboxPorts {
   readonly view: DeliveryView;
   readonly store: Pick<StateStore, 'readStream'>;
   readonly sharedReads?: SharedReads;
+  readonly sharedPushes?: SharedPushes;
   readonly recent?: RecentMessages;
   readonly clock: Clock;
 }
@@ -285,7 +287,7 @@ export class Outbox implements Subscriber {
       const behind = from.kind === 'after' ? from.index : told;
       const amendedAfter = this.#sink.amended === undefined ? null : behind;
       for await (const push of readMissed(ports, this.account, from, amendedAfter)) {
-        await this.#waitForWindow();
+        if (this.#window >= limits.outboxBytes) await this.#waitForWindow();
         if (!this.#isPushing) return;
         this.#deliverWaiting(push);
       }

@@ -43,9 +43,10 @@ export async function presentForms(
   const present: PresentMessage[] = [];
   for (const message of messages) {
     const amended = ports.view.amended(message.conversation, message.sequence);
-    const body = amended === undefined ? message.body : await bodyOf(ports, message, amended);
+    const current =
+      amended === undefined ? message : { ...message, body: await bodyOf(ports, message, amended) };
     // Keep the revision that belongs to the text: with a newer one, clients would ignore an edit that came during the read.
-    present.push(deletedFormOf(ports.view, message) ?? formOf(ports.view, { ...message, body }, amended));
+    present.push(deletedFormOf(ports.view, message) ?? formOf(ports.view, current, amended));
   }
   return present;
 }

@@ -54,7 +54,8 @@ export class RecentMessages {
   }
 }
 
-function sizeOf({ body }: Message): number {
+/** An estimate of its memory, in bytes. */
+export function sizeOf({ body }: Message): number {
   const isPlain = body.kind === 'text' && body.buttons === undefined;
   return overheadBytes + (isPlain ? body.text : JSON.stringify(body)).length;
 }

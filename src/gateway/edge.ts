@@ -16,6 +16,7 @@ import { Cursors } from '../delivery/cursors.ts';
 import { Hub } from '../delivery/hub.ts';
 import { Presence } from '../delivery/presence.ts';
 import { RecentMessages } from '../delivery/recent-messages.ts';
+import { SharedPushes } from '../delivery/shared-pushes.ts';
 import { SharedReads } from '../delivery/shared-reads.ts';
 import { Watchers } from '../delivery/watchers.ts';
 import type { Files } from '../files/files.ts';
@@ -113,6 +114,7 @@ export class Edge {
       view,
       store,
       sharedReads: new SharedReads(store, clock),
+      sharedPushes: new SharedPushes(clock),
       recent,
       clock,
       cursors,

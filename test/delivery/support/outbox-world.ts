@@ -8,6 +8,7 @@ import { crowdReaders } from '../../../src/delivery/deferred-events.ts';
 import { Hub } from '../../../src/delivery/hub.ts';
 import { Outbox } from '../../../src/delivery/outbox.ts';
 import type { Push, Sink } from '../../../src/delivery/ports.ts';
+import { SharedPushes } from '../../../src/delivery/shared-pushes.ts';
 import { SharedReads } from '../../../src/delivery/shared-reads.ts';
 import type { AppliedEvents } from '../../../src/replication/ports/engine.ts';
 import type { StateStore } from '../../../src/store/state-store.ts';
@@ -30,6 +31,7 @@ export class World {
   readonly hub: Hub;
   readonly store: Pick<StateStore, 'readStream'>;
   readonly #sharedReads: SharedReads;
+  readonly #sharedPushes = new SharedPushes(this.clock);
   readMs = 0;
   reads = 0;
   /** Applied but not yet published: the view is ahead of the hub, as it is while several entries are applied. */
@@ -103,6 +105,7 @@ export class World {
       view: this.engine.machine,
       clock: this.clock,
       store: this.store,
+      sharedPushes: this.#sharedPushes,
       sharedReads: this.#sharedReads,
     };
   }
