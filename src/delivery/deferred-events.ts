@@ -12,6 +12,7 @@ import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts'
 
 /** Minimum number of readers on the node, and of members in the conversation. `notices`: the events of a slow round. */
 export const crowdReaders = { notices: 512, messages: 2_048 };
+export type CrowdSizes = typeof crowdReaders;
 /** Further events are not deferred. */
 export const maxDeferredEvents = { all: 2_048, urgent: 256 };
 /** With more events the round is fast, so that it makes room before the limit is reached. */
@@ -74,12 +75,11 @@ export class DeferredEvents {
   }
 
   /** Call it in log order. Returns the account that caused the event, or null if the event is not deferred. */
-  defer(event: ChatEvent): AccountId | null {
-    if (this.#readers.size < crowdReaders.notices || this.#events.length >= maxDeferredEvents.all)
-      return null;
-    if (event.kind === 'message') return this.#deferMessage(event);
-    if (event.kind === 'amended') return this.#deferAmendment(event);
-    return event.kind === 'changed' ? this.#deferChange(event.change) : null;
+  defer(event: ChatEvent, least: CrowdSizes): AccountId | null {
+    if (this.#readers.size < least.notices || this.#events.length >= maxDeferredEvents.all) return null;
+    if (event.kind === 'message') return this.#deferMessage(event, least);
+    if (event.kind === 'amended') return this.#deferAmendment(event, least);
+    return event.kind === 'changed' ? this.#deferChange(event.change, least) : null;
   }
 
   /** Call it before giving the reader a later event: its cursor must not pass a deferred one. False if none concerned it. */
@@ -100,9 +100,9 @@ export class DeferredEvents {
     this.#events.length = 0;
   }
 
-  #deferMessage(event: MessageEvent): AccountId | null {
+  #deferMessage(event: MessageEvent, least: CrowdSizes): AccountId | null {
     const { conversation: id, sequence, from } = event.message;
-    if (!this.#takesUrgent(id)) return null;
+    if (!this.#takesUrgent(id, least)) return null;
     const push = messagePushOf(this.#view, event);
     this.#add({
       subject: null,
@@ -115,10 +115,10 @@ export class DeferredEvents {
     return from;
   }
 
-  #deferAmendment(event: AmendmentEvent): AccountId | null {
+  #deferAmendment(event: AmendmentEvent, least: CrowdSizes): AccountId | null {
     const { conversation: id, sequence, change, by } = event.amendment;
     const isReaction = change.kind === 'reaction';
-    if (!(isReaction ? this.#isCrowded(id, crowdReaders.notices) : this.#takesUrgent(id))) return null;
+    if (!(isReaction ? this.isCrowded(id, least.notices) : this.#takesUrgent(id, least))) return null;
     const push = livePushOf(this.#view, event);
     if (push === null) return null;
     const superseded = { isSuperseded: true, ...push } as const;
@@ -130,7 +130,7 @@ export class DeferredEvents {
     return by;
   }
 
-  #deferChange(change: StateChange): AccountId | null {
+  #deferChange(change: StateChange, least: CrowdSizes): AccountId | null {
     const deliver: DeferredEvent['deliver'] = (reader, isSuperseded) => {
       if (!isSuperseded) reader.changed(change);
     };
@@ -138,7 +138,7 @@ export class DeferredEvents {
       this.#add({ subject: `${change.account}`, concerns: () => true, deliver });
       return change.account;
     }
-    if (!('by' in change) || !this.#isCrowded(change.conversation, crowdReaders.notices)) return null;
+    if (!('by' in change) || !this.isCrowded(change.conversation, least.notices)) return null;
     const id = change.conversation;
     this.#add({
       subject: `${id} ${change.what} ${change.what === 'pin' ? change.sequence : change.field}`,
@@ -148,11 +148,12 @@ export class DeferredEvents {
     return change.by;
   }
 
-  #takesUrgent(id: ConversationId): boolean {
-    return this.#urgent < maxDeferredEvents.urgent && this.#isCrowded(id, crowdReaders.messages);
+  #takesUrgent(id: ConversationId, least: CrowdSizes): boolean {
+    return this.#urgent < maxDeferredEvents.urgent && this.isCrowded(id, least.messages);
   }
 
-  #isCrowded(id: ConversationId, least: number): boolean {
+  /** Whether the node has at least so many readers, and the conversation so many members. */
+  isCrowded(id: ConversationId, least: number): boolean {
     if (this.#readers.size < least) return false;
     const conversation = this.#view.conversation(id);
     return conversation?.kind === 'group'

@@ -7,11 +7,12 @@ import type { Clock } from '../base/clock.ts';
 import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
-import type { TokenId } from '../chat/vocabulary/token-types.ts';
-import type { AccountId, ChatEvent, CursorAdvance, SessionId } from '../chat/vocabulary/types.ts';
+import type { AccountId, ChatEvent, ConversationId, CursorAdvance } from '../chat/vocabulary/types.ts';
 import { Audience } from './audience.ts';
-import { DeferredEvents, handedPerTurn } from './deferred-events.ts';
-import { addTo, type Lists, register, removeFrom } from './listener-lists.ts';
+import { type CrowdSizes, crowdReaders, DeferredEvents, handedPerTurn } from './deferred-events.ts';
+import { EventQueue } from './event-queue.ts';
+import { addTo, type Lists, removeFrom } from './listener-lists.ts';
+import { LoginWatches } from './login-watches.ts';
 import { MemberSelection } from './member-selection.ts';
 import type { DeliveryView, Push } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
@@ -23,27 +24,30 @@ export const sliceReaders = 256;
 const runMessages = 64;
 /** Events that wait behind a large one. Beyond it every subscriber reads from the store. */
 export const waitingEvents = 10_000;
+/** With more waiting events, writers to large conversations are slowed down. */
+export const congestedEvents = 64;
+/** Replaces `crowdReaders` for events that had to wait. Deferred events share a round, and so a write to each reader: the hub catches up. */
+const crowdWhenBehind = { notices: sliceReaders, messages: sliceReaders };
 
 type Action = (subscriber: Subscriber) => void;
 
 export class Hub {
+  readonly logins: LoginWatches;
   readonly #view: DeliveryView;
   readonly #turn: (action: () => void) => void;
   readonly #subscribers = new Set<Subscriber>();
   readonly #byAccount: Lists<AccountId, Subscriber> = new Map();
-  readonly #bySession: Lists<SessionId, () => void> = new Map();
-  readonly #byToken: Lists<TokenId, () => void> = new Map();
-  readonly #byCredential: Lists<AccountId, CredentialWatch> = new Map();
   readonly #audience: Audience<Subscriber>;
   readonly #deferred: DeferredEvents;
   #index: number;
   /** Events that wait behind the one that is delivered in slices, in log order. */
-  #waiting: ChatEvent[] = [];
+  readonly #waiting = new EventQueue();
   #slicing = false;
   #overflows = 0;
 
   /** `index`: entries up to it count as delivered. `turn` runs the action once, after other pending work. */
   constructor(view: DeliveryView, index: number, turn: (action: () => void) => void, clock: Clock) {
+    this.logins = new LoginWatches(view);
     this.#view = view;
     this.#index = index;
     this.#turn = turn;
@@ -85,20 +89,11 @@ export class Hub {
     };
   }
 
-  /** Calls `ended` when the session ends. */
-  watchSession(session: SessionId, ended: () => void): () => void {
-    return register(this.#bySession, session, ended);
-  }
-
-  /** For connections that use an access token without a session. */
-  watchToken(token: TokenId, ended: () => void): () => void {
-    return register(this.#byToken, token, ended);
-  }
-
-  /** For connections with neither: calls `ended` when the account's password changes. */
-  watchCredential(account: AccountId, ended: () => void): () => void {
-    const credential = this.#view.accountById(account)?.credential;
-    return register(this.#byCredential, account, { credential, ended });
+  /** Null unless a writer to this conversation should slow down. Resolves when the events that wait now have had their turn. */
+  congestion(conversation: ConversationId): Promise<void> | null {
+    const isCongested =
+      this.#waiting.length > congestedEvents && this.#deferred.isCrowded(conversation, sliceReaders);
+    return isCongested ? this.#waiting.removal() : null;
   }
 
   publish(applied: { readonly index: number; readonly events: readonly ChatEvent[] }): void {
@@ -107,10 +102,8 @@ export class Hub {
     for (const event of applied.events) {
       if (event.kind === 'message' && this.#subscribers.size === 0) continue;
       // End sessions at once, ahead of waiting events.
-      if (event.kind === 'session-ended') this.#endSession(event.session);
-      else if (event.kind === 'token-ended') this.#endToken(event.token);
-      else if (event.kind === 'credential-changed') this.#endOlder(event.account);
-      else if (this.#slicing) this.#queue(event);
+      if (this.logins.handle(event)) continue;
+      if (this.#slicing) this.#queue(event);
       else if (this.#defer(event)) continue;
       else if (this.#isLarge(event)) this.#queue(event);
       else this.#deliver(event);
@@ -126,8 +119,8 @@ export class Hub {
   }
 
   /** False if the event is not deferred. The account that caused it gets it at once. */
-  #defer(event: ChatEvent): boolean {
-    const by = this.#deferred.defer(event);
+  #defer(event: ChatEvent, least = crowdReaders): boolean {
+    const by = this.#deferred.defer(event, least);
     if (by !== null) this.#notifyAccount(by, (own) => this.#deferred.deliverTo(own));
     return by !== null;
   }
@@ -135,12 +128,7 @@ export class Hub {
   /** A snapshot replaced the state: every subscriber reads from the store, from its own position. */
   reset(index: number): void {
     this.#index = Math.max(index, this.#index);
-    for (const [session, watchers] of this.#bySession) {
-      if (this.#view.session(session) === undefined) for (const ended of watchers) ended();
-    }
-    for (const token of this.#byToken.keys())
-      if (this.#view.token(token) === undefined) this.#endToken(token);
-    for (const account of this.#byCredential.keys()) this.#endOlder(account);
+    this.logins.reset();
     for (const [account, subscribers] of this.#byAccount) {
       const isDeleted = this.#view.accountById(account) === undefined;
       for (const subscriber of subscribers) {
@@ -172,14 +160,10 @@ export class Hub {
       case 'account-deleted':
         this.#notifyAccount(event.account, (subscriber) => subscriber.accountDeleted());
         return;
+      // `publish` handles these.
       case 'session-ended':
-        this.#endSession(event.session);
-        return;
       case 'token-ended':
-        this.#endToken(event.token);
-        return;
       case 'credential-changed':
-        this.#endOlder(event.account);
         return;
       // Clients see the new first message with their next request.
       case 'trimmed':
@@ -197,14 +181,6 @@ export class Hub {
         return;
       default:
         unreachable(event);
-    }
-  }
-
-  /** Compares with the current credential: later entries may have been applied since the event. */
-  #endOlder(account: AccountId): void {
-    const current = this.#view.accountById(account)?.credential;
-    for (const { credential, ended } of this.#byCredential.get(account) ?? []) {
-      if (credential !== current) ended();
     }
   }
 
@@ -273,64 +249,58 @@ export class Hub {
     if (subscribers !== undefined) for (const subscriber of subscribers) deliver(subscriber);
   }
 
-  #endSession(session: SessionId): void {
-    for (const ended of this.#bySession.get(session) ?? []) ended();
-  }
-
-  #endToken(token: TokenId): void {
-    for (const ended of this.#byToken.get(token) ?? []) ended();
-  }
-
   #queue(event: ChatEvent): void {
     this.#waiting.push(event);
     if (this.#waiting.length > waitingEvents) {
-      this.#waiting = [];
+      this.#waiting.removeFirst(this.#waiting.length);
       this.reset(this.#index);
     } else if (!this.#slicing) {
       // Deliver together what is applied together.
       this.#slicing = true;
-      this.#turn(() => this.#drain());
+      this.#turn(() => this.#drain(crowdReaders));
     }
   }
 
   /** Delivers waiting events, up to the first slice of the next large one. */
-  #drain(): void {
+  #drain(least: CrowdSizes): void {
     this.#slicing = false;
+    const mostHanded = this.#deferred.handed + handedPerTurn;
     let sentCount = 0;
     while (!this.#slicing) {
-      const event = this.#waiting[sentCount];
+      const event = this.#waiting.at(sentCount);
       if (event === undefined) break;
-      if (this.#defer(event)) {
-        sentCount += 1;
-        continue;
-      }
-      const run = this.#isLarge(event) ? this.#runFrom(sentCount) : [];
-      sentCount += Math.max(1, run.length);
-      if (run.length > 0) this.#deliverRun(run);
-      else if (event.kind === 'amended')
-        this.#deliverAmended(event, (readers, deliver) => this.#deliverSlice(readers, deliver, 0));
-      else if (event.kind === 'changed')
-        this.#deliverSlice(
-          this.#audience.of(event),
-          (reader) => this.#deliverChange(reader, event.change),
-          0,
-        );
-      else if ('group' in event)
-        this.#deliverSlice(
-          this.#audience.ofGroupEvent(event),
-          (reader) => this.#deliverGroupEvent(reader, event),
-          0,
-        );
-      else this.#deliver(event);
+      if (this.#deferred.handed >= mostHanded) {
+        this.#slicing = true;
+        this.#turn(() => this.#drain(crowdWhenBehind));
+      } else if (this.#defer(event, least)) sentCount += 1;
+      else sentCount += this.#deliverWaiting(event, sentCount);
     }
-    this.#waiting.splice(0, sentCount);
+    this.#waiting.removeFirst(sentCount);
+  }
+
+  /** Returns the number of events, from this one at `position`, whose delivery has begun. */
+  #deliverWaiting(event: ChatEvent, position: number): number {
+    const run = this.#isLarge(event) ? this.#runFrom(position) : [];
+    if (run.length > 0) this.#deliverRun(run);
+    else if (event.kind === 'amended')
+      this.#deliverAmended(event, (readers, deliver) => this.#deliverSlice(readers, deliver, 0));
+    else if (event.kind === 'changed')
+      this.#deliverSlice(this.#audience.of(event), (reader) => this.#deliverChange(reader, event.change), 0);
+    else if ('group' in event)
+      this.#deliverSlice(
+        this.#audience.ofGroupEvent(event),
+        (reader) => this.#deliverGroupEvent(reader, event),
+        0,
+      );
+    else this.#deliver(event);
+    return Math.max(1, run.length);
   }
 
   /** The message at `start` and those of the same conversation that follow it; empty if there is none. */
   #runFrom(start: number): readonly Push[] {
     const run: Push[] = [];
     while (run.length < runMessages) {
-      const event = this.#waiting[start + run.length];
+      const event = this.#waiting.at(start + run.length);
       if (event?.kind !== 'message') break;
       const { message } = event;
       if (run[0] !== undefined && run[0].message.conversation !== message.conversation) break;
@@ -364,13 +334,8 @@ export class Hub {
     if (at === readers.length) return true;
     this.#slicing = true;
     this.#turn(() => {
-      if (this.#deliverSlice(readers, deliver, at)) this.#drain();
+      if (this.#deliverSlice(readers, deliver, at)) this.#drain(crowdWhenBehind);
     });
     return false;
   }
-}
-
-interface CredentialWatch {
-  readonly credential: number | undefined;
-  readonly ended: () => void;
 }

@@ -132,6 +132,7 @@ export class Edge {
       store,
       presence,
       watchers,
+      hub,
       hasher,
       clock,
       clusterClock,

@@ -3,6 +3,7 @@ import { limits } from '../../src/base/limits.ts';
 import { encodeProposal } from '../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../src/chat/commands/registry.ts';
 import type { ChatEvent, Message } from '../../src/chat/vocabulary/types.ts';
+import { handedPerTurn } from '../../src/delivery/deferred-events.ts';
 import { Hub, sliceReaders, waitingEvents } from '../../src/delivery/hub.ts';
 import type { Subscriber } from '../../src/delivery/subscriber.ts';
 import { textOf, textTo } from '../chat/support/world.ts';
@@ -81,8 +82,8 @@ t.test('hub: a subscriber can unsubscribe during its notification', async (t) =>
 t.test('hub: the end of a session is reported only to its watchers', async (t) => {
   const target = hub();
   const ended: string[] = [];
-  target.watchSession('a', () => ended.push('a'));
-  const forget = target.watchSession('b', () => ended.push('b'));
+  target.logins.watchSession('a', () => ended.push('a'));
+  const forget = target.logins.watchSession('b', () => ended.push('b'));
   forget();
   for (const session of ['a', 'b', 'c'])
     target.publish({ index: 1, events: [{ kind: 'session-ended', session }] });
@@ -92,7 +93,7 @@ t.test('hub: the end of a session is reported only to its watchers', async (t) =
 t.test('hub: a reset after a snapshot reports the sessions and accounts that no longer exist', async (t) => {
   const target = hub();
   const heard: string[] = [];
-  target.watchSession('gone', () => heard.push('session gone'));
+  target.logins.watchSession('gone', () => heard.push('session gone'));
   target.subscribe(subscriber(9, heard));
   target.reset(50);
   t.same(heard, ['session gone', '9 deleted']);
@@ -162,7 +163,7 @@ t.test(
     const { hub, heard, apply, publish, turn } = crowd(sliceReaders + 20);
     const gone: string[] = [];
     const leave = hub.subscribe({ ...subscriber(sliceReaders + 5, gone) });
-    hub.watchSession('s', () => gone.push('ended'));
+    hub.logins.watchSession('s', () => gone.push('ended'));
     publish(apply(1, textTo('#team', '1')));
     turn();
     leave();
@@ -254,3 +255,32 @@ t.test(
     t.equal(late.length, 2);
   },
 );
+
+t.test('hub: it keeps up with two large conversations that get a message in each turn', async (t) => {
+  const { hub, heard, apply, publish, turn } = crowd(3 * sliceReaders);
+  const texts = Array.from({ length: 200 }, (_, at) => `${at}`);
+  let mostWaiting = 0;
+  for (const [at, text] of texts.entries()) {
+    publish(apply(1, textTo(at % 2 === 0 ? '#team' : '#lobby', text)));
+    turn();
+    mostWaiting = Math.max(mostWaiting, hub.waiting);
+  }
+  t.ok(mostWaiting < 10, `at most ${mostWaiting} events waited`);
+  let turns = 0;
+  while (turn() > 0) turns++;
+  t.ok(turns < 60, `all are delivered after ${turns} further turns`);
+  t.ok(heard.every((lines) => lines.join() === texts.join()));
+});
+
+t.test('hub: waiting direct messages take the deferred ones along over several turns', async (t) => {
+  const readers = sliceReaders + 1;
+  const { heard, apply, publish, turn } = crowd(readers);
+  publish(apply(1, textTo('#lobby', 'first')));
+  for (let sent = 0; sent < 200; sent++) publish(apply(1, textTo('#team', 'x')));
+  for (let to = 2; to <= readers; to++) publish(apply(1, textTo(`user${to}`, 'direct')));
+  let most = 0;
+  for (let before = 0; turn() > 0; before = heard.flat().length)
+    most = Math.max(most, heard.flat().length - before);
+  t.ok(most < 2 * handedPerTurn, `${most} deliveries in one turn`);
+  t.ok(heard.slice(1).every((lines) => lines.indexOf('direct') === 201));
+});

@@ -67,8 +67,10 @@ export class Subscription {
 }
 
 function watch(hub: Hub, { account, session, token }: SubscriptionOptions, ended: () => void): () => void {
-  if (session !== null) return hub.watchSession(session, ended);
-  return token === undefined ? hub.watchCredential(account, ended) : hub.watchToken(token, ended);
+  if (session !== null) return hub.logins.watchSession(session, ended);
+  return token === undefined
+    ? hub.logins.watchCredential(account, ended)
+    : hub.logins.watchToken(token, ended);
 }
 
 /** A client that connects without a cursor within this time of its login gets the lobby from its login on, otherwise from now on. */

@@ -347,7 +347,7 @@ export class NativeSession {
     if (scopeFault(identity, 'events') !== null) {
       // The token does not allow events, but the session may still end.
       this.#unwatchSession?.();
-      if (session !== null) this.#unwatchSession = delivery.hub.watchSession(session, ended);
+      if (session !== null) this.#unwatchSession = delivery.hub.logins.watchSession(session, ended);
       return;
     }
     const { account } = identity;

@@ -11,6 +11,7 @@ import { encodeProposal, formatOf } from '../../chat/commands/proposal-codec.ts'
 import type { Command } from '../../chat/commands/registry.ts';
 import type { ChatEvent, Numbering, Result } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
+import type { Hub } from '../../delivery/hub.ts';
 import type { Watchers } from '../../delivery/watchers.ts';
 import type { Change } from '../../protocol/operations/operation.ts';
 import {
@@ -60,6 +61,7 @@ export interface ServiceOptions {
   readonly store: Pick<StateStore, 'readStream'>;
   readonly presence: PresenceView;
   readonly watchers: Pick<Watchers, 'typing'>;
+  readonly hub: Pick<Hub, 'congestion'>;
   readonly hasher: Pick<Hasher, 'hash' | 'verify'>;
   readonly clock: Clock;
   readonly clusterClock: { nowMs(): number };

@@ -1,15 +1,12 @@
 import { createHash } from 'node:crypto';
 import t from 'tap';
-import { parseConfig } from '../../../src/base/config.ts';
 import { limits } from '../../../src/base/limits.ts';
-import { silentLogger } from '../../../src/base/logger.ts';
-import { seededRandom } from '../../../src/base/prng.ts';
 import { isUuid } from '../../../src/chat/names/uuid.ts';
 import { ConnectionContext } from '../../../src/gateway/connections/context.ts';
-import { Edge } from '../../../src/gateway/edge.ts';
 import type { Reply } from '../../../src/protocol/requests.ts';
+import { createEdge } from '../../harness/edge.ts';
 import { FakeCluster } from '../../harness/fake-engine.ts';
-import { openTestFiles, PlainHasher, startNodes, until } from '../../harness/gateway.ts';
+import { startNodes, until } from '../../harness/gateway.ts';
 import { LineClient } from '../../harness/line-client.ts';
 import { NativeClient, newSession } from '../../harness/native-client.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
@@ -84,33 +81,6 @@ t.test(
     t.equal(second.engine.machine.accountByName('dora')?.credential, 2, 'the password changed only once');
   },
 );
-
-async function createEdge(
-  cluster: FakeCluster,
-  id: number,
-  clock = new VirtualClock(),
-  config: object = {},
-): Promise<Edge> {
-  const engine = cluster.node(id);
-  const address = { host: '127.0.0.1', peerPort: 1, chatPort: 2, httpPort: 3 };
-  const random = seededRandom(id);
-  return new Edge({
-    config: parseConfig(JSON.stringify({ ...config, profile: 'loopback-demo', nodes: [{ id, ...address }] })),
-    node: id,
-    engine,
-    bus: engine.bus,
-    view: engine.machine,
-    store: engine.store,
-    idleMs: () => 0,
-    files: await openTestFiles(engine),
-    clock,
-    random,
-    logger: silentLogger,
-    turn: setImmediate,
-    hasher: new PlainHasher(),
-    secureBytes: (count) => Uint8Array.from({ length: count }, () => random.below(256)),
-  });
-}
 
 function outcomeOf(reply: Reply): string {
   return reply.kind === 'rejection' ? reply.code : reply.kind;
