@@ -19,7 +19,7 @@ type QueuedEvent =
 /** Limit of queued messages. The client requests the rest again once the queue is empty. */
 export const maxQueuedEvents = 1_024;
 /** Limit of conversations whose last sequence is known; in others, the log index identifies repetitions. */
-const maxKnownConversations = 10_000;
+export const maxKnownConversations = 10_000;
 
 export interface InboxOptions {
   /** A message can be acknowledged, or all pending ones have been received. */
@@ -127,7 +127,7 @@ export class Inbox {
   }
 
   receiveMessage(message: MessageEntry): void {
-    if (this.#hasOverflowed || this.#isRepetition(message)) return;
+    if (this.#hasOverflowed || this.#isRepetition(this.#seen, message, message.sequence)) return;
     if (this.#queue.length >= maxQueuedEvents || this.#opensGap(message)) {
       this.#overflow();
       return;
@@ -138,7 +138,7 @@ export class Inbox {
 
   receiveAmendment(entry: AmendedEntry): void {
     const { conversation, revision } = entry;
-    if (this.#hasOverflowed || revision <= (this.#seenRevisions.get(conversation) ?? 0)) return;
+    if (this.#hasOverflowed || this.#isRepetition(this.#seenRevisions, entry, revision)) return;
     if (this.#queue.length >= maxQueuedEvents) {
       this.#overflow();
       return;
@@ -180,10 +180,15 @@ export class Inbox {
     return isNew;
   }
 
-  #isRepetition({ conversation, sequence, index }: MessageEntry): boolean {
-    const seen = this.#seen.get(conversation);
-    if (seen !== undefined) return sequence <= seen;
-    return this.#seen.size >= maxKnownConversations && index <= (this.#received ?? 0);
+  /** `number`: the sequence or revision, whichever `seen` holds. */
+  #isRepetition(
+    seen: ReadonlyMap<string, number>,
+    { conversation, index }: QueuedEvent['entry'],
+    number: number,
+  ): boolean {
+    const highest = seen.get(conversation);
+    if (highest !== undefined) return number <= highest;
+    return seen.size >= maxKnownConversations && index <= (this.#received ?? 0);
   }
 
   /** Amendments need no message handler. */

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { Inbox, maxQueuedEvents } from '../../src/client/inbox.ts';
+import { Inbox, maxKnownConversations, maxQueuedEvents } from '../../src/client/inbox.ts';
 import type { AmendedEntry, MessageEntry } from '../../src/protocol/requests.ts';
 
 function message(sequence: number, index: number): MessageEntry {
@@ -125,4 +125,15 @@ t.test('inbox: without a handler, a backlog that overflows the queue counts as c
   });
   for (let n = 1; n <= maxQueuedEvents + 1; n++) inbox.receiveMessage(message(n, n));
   t.same(reported, [true]);
+});
+
+t.test('inbox: drops a repeated amendment of a conversation that it has forgotten', async (t) => {
+  const { inbox: box, heard } = inbox();
+  box.receiveAmendment(amended(1, 1));
+  for (let other = 0; other < maxKnownConversations; other++)
+    box.receiveAmendment({ ...amended(1, 2 + other), conversation: `g:${other}` });
+  heard.length = 0;
+  box.receiveAmendment(amended(1, 1));
+  box.receiveAmendment(amended(2, 2 * maxKnownConversations));
+  t.same(heard, ['r2']);
 });

@@ -109,7 +109,7 @@ export function chooseBounds({ seed, bystanders = 0 }: Plan): readonly string[] 
   return bounds.flatMap(({ name, range: [least, most], usual, set }) => {
     const random = seededRandom(combineHashes(seed, hashText(name)) >>> 0);
     // With a turn for each reader, a crowd would get its messages more slowly than they are written.
-    const isKept = bystanders > 0 && name.endsWith(' sliceReaders');
+    const isKept = bystanders > 0 && / (sliceReaders|handedPerTurn)$/.test(name);
     const value = isKept || random.below(2) === 0 ? usual : least + random.below(most - least + 1);
     set(value);
     return value === usual ? [] : [`${name} = ${value}`];
