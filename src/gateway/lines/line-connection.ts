@@ -77,6 +77,8 @@ const flushMs = 60_000;
 const lingerMs = 2_000;
 /** The same while the node stops. */
 const stopLingerMs = 300;
+/** Any web page can make a browser send this to any port, with commands as the lines of its body. Other methods with a body need consent. */
+const httpPost = /^POST \S+ HTTP\/1\.[01]$/;
 
 /** Answers the lines of one connection strictly in order. */
 export class LineConnection {
@@ -90,6 +92,7 @@ export class LineConnection {
   #refusedDialect: LineDialect = 'pipe';
   #session: LineSession | null = null;
   #queue: Line[] = [];
+  #hasReadLine = false;
   #working = false;
   #ended = false;
   #stopping = false;
@@ -188,6 +191,8 @@ export class LineConnection {
         await this.#refuse('BAD_ENCODING', line.start);
         return;
       case 'line':
+        if (!this.#hasReadLine && httpPost.test(line.text)) return this.end();
+        this.#hasReadLine = true;
         if (this.#session === null && this.#takeInvitation(line.text)) return;
         this.#session ??= this.#open(line.text);
         await this.#session.receive(line.text);
