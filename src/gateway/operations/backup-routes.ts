@@ -5,6 +5,9 @@ import { backupRecords } from '../../backup/source.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 
+/** A client that accepts nothing for this long is disconnected: it holds up other backups and the removal of files. */
+const defaultStallMs = 10 * 60_000;
+
 export interface BackupRoutesOptions {
   readonly source: () => Parameters<typeof backupRecords>[0];
   readonly barrier: () => Promise<void>;
@@ -16,6 +19,7 @@ export interface BackupRoutesOptions {
 export function addBackupRoutes(
   scope: FastifyInstance,
   { source, barrier, finished, logger }: BackupRoutesOptions,
+  stallMs = defaultStallMs,
 ): void {
   let running = false;
   async function* exclusively(): AsyncGenerator<Uint8Array, void, undefined> {
@@ -40,6 +44,7 @@ export function addBackupRoutes(
     // Releases the snapshot of the state even if the client read nothing.
     stream.once('close', () => void records.return());
     stream.on('error', (error) => logger.warn({ cause: error.message }, 'a backup ended early'));
+    reply.raw.setTimeout(stallMs, () => reply.raw.destroy());
     return reply.type('application/octet-stream').send(stream);
   });
 }
