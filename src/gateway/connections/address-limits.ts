@@ -98,6 +98,11 @@ export class AddressLimits {
     return null;
   }
 
+  /** Takes back the last registration of the address, which the node could not carry out. */
+  unregister(address: string | null): void {
+    if (address !== null) this.#usages.get(networkOf(address))?.registered.pop();
+  }
+
   get addresses(): number {
     return this.#usages.size;
   }

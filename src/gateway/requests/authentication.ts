@@ -40,7 +40,7 @@ export interface AuthenticationOptions {
   readonly hasher: Pick<Hasher, 'hash' | 'verify'>;
   readonly policy: Policy;
   readonly guard: Pick<GuessLimiter, 'run'>;
-  readonly addresses: Pick<AddressLimits, 'register' | 'failed' | 'refusals'>;
+  readonly addresses: Pick<AddressLimits, 'register' | 'unregister' | 'failed' | 'refusals'>;
   readonly secureBytes: SecureBytes;
   readonly barrier: () => Promise<void>;
   readonly clock: Pick<Clock, 'after'>;
@@ -104,7 +104,12 @@ export class Authentication {
     if (taken !== null) return rejection(taken);
     const waitMs = addresses.register(context.address);
     if (waitMs !== null) return registrationLimited(waitMs);
-    return propose(context, { ...command, passwordHash: await hasher.hash(password) }, numbering);
+    const passwordHash = await hasher.hash(password).catch((error: unknown) => {
+      // The library repeats BUSY, and would use up the registrations of its address.
+      addresses.unregister(context.address);
+      throw error;
+    });
+    return propose(context, { ...command, passwordHash }, numbering);
   }
 
   async login(

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import t from 'tap';
+import { CodedError } from '../../../src/base/errors.ts';
 import { limits } from '../../../src/base/limits.ts';
 import { isUuid } from '../../../src/chat/names/uuid.ts';
 import { ConnectionContext } from '../../../src/gateway/connections/context.ts';
@@ -217,4 +218,19 @@ t.test('bearer: a secret is not stored in plain text and logs in on any node', a
     'BAD_CREDENTIALS',
   );
   t.notOk(cluster.log.some(({ command }) => Buffer.from(command).includes(bearer.secret)));
+});
+
+t.test('registration: an attempt that a busy node refuses does not count for its address', async (t) => {
+  const limited = await startNodes(1, {
+    limits: { registrationsPerAddress: 1, halfLineMs: 300_000, silentMs: 300_000 },
+  });
+  t.teardown(limited.stop);
+  const [node] = limited.nodes;
+  if (node === undefined) throw new Error('expected a node');
+  const register = async (user: string) => (await LineClient.open(node.chatPort)).ask(`1|${user}|pw`);
+  const { restore } = t.capture(node.hasher, 'hash', () => Promise.reject(new CodedError('BUSY')));
+  t.match(await register('ann'), /BUSY/);
+  restore();
+  t.match(await register('ann'), /^New account/);
+  t.match(await register('bob'), /RATE_LIMITED/);
 });
