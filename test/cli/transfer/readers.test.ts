@@ -182,6 +182,23 @@ t.test('irc: reads the logs of other clients', async (t) => {
   t.same(await transcriptOf(logs), one, 'overlapping logs');
 });
 
+t.test('irc: leaves out conversations with services, however a client names the file', async (t) => {
+  const channel = { '#about-nickserv.log': `[${at}:00] <ida> hi` };
+  for (const path of [
+    'irc.net.nickserv.weechatlog',
+    'net/*status/2024-03-25.log',
+    'me_net_nickserv_20240325.log',
+    'Net-NickServ.log',
+    'chanserv-2024-03-25.log',
+  ]) {
+    t.same(
+      await transcriptOf({ ...channel, [path]: `[${at}:00] <ida> IDENTIFY secret` }),
+      ['#about-nickserv group: ida', `1 ${at}:00 ida: hi`],
+      path,
+    );
+  }
+});
+
 t.test(
   'irc: decodes each line by itself, keeps the order of the lines, and keeps a query private',
   async (t) => {

@@ -18,8 +18,8 @@ const channelEvent =
 const joinEvent = /^\s*\*+ (?:Joins|Parts): |joined the channel$/;
 const topicEvent =
   /(?:changed the topic of \S+ to: |Topic for \S+: )(.*)|changes topic to ['"](.*)['"]$|has changed topic for .*to "(.*)"$/;
-/** Conversations with services hold passwords. */
-const service = /(?:^|[./])(?:nickserv|chanserv|\*status)(?:$|[./])/i;
+/** Conversations with services hold passwords. Clients join the name to a network or date; with a `#`, it is a channel. */
+const service = /(?:^|\/)(?:[^/#]*[-_. ])?(?:nickserv|chanserv|\*status)(?![a-z])[^/#]*(?:$|\/)/i;
 
 export const irc: Reader = {
   system: 'irc',
