@@ -1,11 +1,12 @@
 /**
  * Defers events that concern a whole crowd, so that other messages do not wait behind thousands of writes. A reader gets them before its next
- * other message, or in a round through all readers. The round is fast for messages, edits and deletions, and slow for reactions, pins and changes of
- * people and groups, of which only the newest about each subject is sent.
+ * other message, or in a round through all readers. The round is fast for messages, edits, deletions and events of groups. It is slow for
+ * reactions, pins, and settings of people and groups, of which only the newest about each subject is sent.
  */
 import type { Clock, Timer } from '../base/clock.ts';
 import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
+import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
@@ -27,6 +28,7 @@ export interface DeferredReader {
   message(push: Push): void;
   amended(push: AmendmentPush): void;
   changed(change: StateChange): void;
+  group(event: GroupEvent): void;
 }
 
 interface DeferredEvent {
@@ -61,7 +63,7 @@ export class DeferredEvents {
     return this.#first + this.#events.length;
   }
 
-  /** Counts the work of `deliverTo`, in events. */
+  /** Counts the work of `deliverTo` and `deferGroupEvent`, in events for a reader. */
   get handed(): number {
     return this.#handed;
   }
@@ -80,6 +82,20 @@ export class DeferredEvents {
     if (event.kind === 'message') return this.#deferMessage(event, least);
     if (event.kind === 'amended') return this.#deferAmendment(event, least);
     return event.kind === 'changed' ? this.#deferChange(event.change, least) : null;
+  }
+
+  /** The same for an event whose readers the view may not tell later. False if it is not deferred. */
+  deferGroupEvent(event: GroupEvent, readers: readonly DeferredReader[], least: CrowdSizes): boolean {
+    const isFull = this.#urgent >= maxDeferredEvents.urgent || this.#events.length >= maxDeferredEvents.all;
+    if (isFull || readers.length < least.messages) return false;
+    const accounts = new Set(readers.map(({ account }) => account));
+    this.#handed += readers.length;
+    this.#add({
+      subject: null,
+      concerns: (account) => accounts.has(account),
+      deliver: (reader) => reader.group(event),
+    });
+    return true;
   }
 
   /** Call it before giving the reader a later event: its cursor must not pass a deferred one. False if none concerned it. */

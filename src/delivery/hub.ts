@@ -273,27 +273,29 @@ export class Hub {
         this.#slicing = true;
         this.#turn(() => this.#drain(crowdWhenBehind));
       } else if (this.#defer(event, least)) sentCount += 1;
-      else sentCount += this.#deliverWaiting(event, sentCount);
+      else sentCount += this.#deliverWaiting(event, sentCount, least);
     }
     this.#waiting.removeFirst(sentCount);
   }
 
   /** Returns the number of events, from this one at `position`, whose delivery has begun. */
-  #deliverWaiting(event: ChatEvent, position: number): number {
-    const run = this.#isLarge(event) ? this.#runFrom(position) : [];
+  #deliverWaiting(event: ChatEvent, position: number, least: CrowdSizes): number {
+    const run = event.kind === 'message' && this.#isLarge(event) ? this.#runFrom(position) : [];
     if (run.length > 0) this.#deliverRun(run);
     else if (event.kind === 'amended')
       this.#deliverAmended(event, (readers, deliver) => this.#deliverSlice(readers, deliver, 0));
     else if (event.kind === 'changed')
       this.#deliverSlice(this.#audience.of(event), (reader) => this.#deliverChange(reader, event.change), 0);
-    else if ('group' in event)
-      this.#deliverSlice(
-        this.#audience.ofGroupEvent(event),
-        (reader) => this.#deliverGroupEvent(reader, event),
-        0,
-      );
+    else if ('group' in event) this.#spreadGroupEvent(event, least);
     else this.#deliver(event);
     return Math.max(1, run.length);
+  }
+
+  #spreadGroupEvent(event: GroupEvent, least: CrowdSizes): void {
+    const readers = this.#audience.ofGroupEvent(event);
+    if (!this.#deferred.deferGroupEvent(event, readers, least))
+      this.#deliverSlice(readers, (reader) => this.#deliverGroupEvent(reader, event), 0);
+    else if ('account' in event) this.#notifyAccount(event.account, (own) => this.#deferred.deliverTo(own));
   }
 
   /** The message at `start` and those of the same conversation that follow it; empty if there is none. */

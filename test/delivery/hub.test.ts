@@ -284,3 +284,19 @@ t.test('hub: waiting direct messages take the deferred ones along over several t
   t.ok(most < 2 * handedPerTurn, `${most} deliveries in one turn`);
   t.ok(heard.slice(1).every((lines) => lines.indexOf('direct') === 201));
 });
+
+t.test(
+  'hub: many departures from a large group share their rounds, in order with its messages',
+  async (t) => {
+    const [staying, leaving] = [3 * sliceReaders, 100];
+    const { heard, apply, publish, turn } = crowd(staying + leaving);
+    for (let left = 1; left <= leaving; left++)
+      publish(apply(staying + left, { kind: 'leave-group', name: 'team' }));
+    publish(apply(1, textTo('#team', 'after')));
+    let turns = 0;
+    while (turn() > 0) turns++;
+    t.ok(turns < leaving, `${turns} turns`);
+    t.ok(heard.slice(0, staying).every((lines) => lines.indexOf('after') === leaving));
+    t.ok(heard.slice(staying).every((lines, at) => lines.join() === `${staying + at + 1} member-left`));
+  },
+);

@@ -44,6 +44,8 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
     runMessages: few,
     waitingEvents: few,
     congestedEvents: [0, 2],
+    'crowdWhenBehind.notices': [1, 2],
+    'crowdWhenBehind.messages': [1, 2],
   },
   'src/delivery/outbox.ts': { backlogMessages: few },
   'src/delivery/presence.ts': { frameAccounts: few },
