@@ -19,6 +19,7 @@ import { PageClient } from './page-client.ts';
 import type { SessionPorts } from './ports.ts';
 import { Presence } from './presence.ts';
 import { type NewMessage, Reader } from './reader.ts';
+import { ReloadEvents } from './reload-events.ts';
 import { Router } from './router.ts';
 import { Sender } from './sender.ts';
 import type { Store } from './store.ts';
@@ -58,6 +59,7 @@ export class ChatSession {
   readonly #failover: FailoverMonitor;
   readonly #refresher: ListRefresher;
   readonly #loads: LoadScheduler;
+  readonly #reloadEvents: ReloadEvents;
   #isClosed = false;
 
   /** `session` null: starts a new one, which is not logged in. */
@@ -88,7 +90,9 @@ export class ChatSession {
       onUnknownGroup: (address) => void this.router.offerToJoin(address),
     });
     this.reader = reader;
-    this.#refresher = new ListRefresher({ client, store, reader, clock, random });
+    const events = new ReloadEvents(client, store, ports);
+    this.#reloadEvents = events;
+    this.#refresher = new ListRefresher({ client, events, store, reader, clock, random });
     const mayWait = (): boolean => store.state.isListLoaded;
     this.#loads = new LoadScheduler({ client, clock, random, mayWait, load: () => this.#load() });
     client.onEvent(({ ev }) => {
@@ -98,9 +102,9 @@ export class ChatSession {
     this.organizer = new Organizer(client, store, reader);
     this.people = new DirectoryLoader(client, store);
     this.notifier = new Notifier(client, store, this.people, ports);
-    this.details = new DetailsLoader(client, store);
+    this.details = new DetailsLoader(client, events, store);
     this.presence = new Presence(client, store, clock);
-    this.groups = new Groups({ client, store, reader, details: this.details });
+    this.groups = new Groups({ client, events, store, reader, details: this.details });
     const { threads, organizer, groups } = this;
     this.router = new Router({ store, reader, threads, organizer, groups });
     this.tokens = new AccessTokens({ client, secrets: ports.secrets, digest: ports.digest });
@@ -144,6 +148,7 @@ export class ChatSession {
     this.sender.stop();
     this.#refresher.stop();
     this.#loads.stop();
+    this.#reloadEvents.stop();
     this.presence.stop();
     this.details.stop();
     void this.client.close();

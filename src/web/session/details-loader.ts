@@ -8,6 +8,7 @@ import type { ClientEvent } from '../../client/types.ts';
 import type { AppState, Details } from '../model/app-state.ts';
 import { noDetails, selectOpen } from '../model/app-state.ts';
 import { type Conversation, isStored } from '../model/conversations.ts';
+import type { ReloadEvents } from './reload-events.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 import { isUnsupported } from './unsupported.ts';
@@ -15,7 +16,7 @@ import { isUnsupported } from './unsupported.ts';
 /** Of a larger group, the other members are loaded on demand. */
 export const firstMembers = 100;
 
-type DetailsClient = Pick<Client, 'ask' | 'onEvent'>;
+type DetailsClient = Pick<Client, 'ask'>;
 /** Null if the node did not answer. */
 type Loaded = Promise<Partial<Details> | null>;
 
@@ -30,7 +31,7 @@ export class DetailsLoader {
   /** The conversation whose members are all wanted. */
   #listedId: string | null = null;
 
-  constructor(client: DetailsClient, store: Store<AppState>) {
+  constructor(client: DetailsClient, events: Pick<ReloadEvents, 'onEvent'>, store: Store<AppState>) {
     this.#client = client;
     this.#store = store;
     this.stop = store.subscribe(() => {
@@ -40,7 +41,7 @@ export class DetailsLoader {
       store.set({ details: noDetails });
       void this.reload();
     });
-    client.onEvent((event) => this.#received(event));
+    events.onEvent((event) => this.#received(event));
   }
 
   async reload(): Promise<void> {

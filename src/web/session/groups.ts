@@ -7,12 +7,14 @@ import type { Reply } from '../../protocol/requests.ts';
 import type { AppState } from '../model/app-state.ts';
 import type { DetailsLoader } from './details-loader.ts';
 import type { Reader } from './reader.ts';
+import type { ReloadEvents } from './reload-events.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 import { isUnsupported } from './unsupported.ts';
 
 export interface GroupsOptions {
   readonly client: Client;
+  readonly events: Pick<ReloadEvents, 'onEvent'>;
   readonly store: Store<AppState>;
   readonly reader: Reader;
   readonly details: DetailsLoader;
@@ -37,7 +39,7 @@ export class Groups {
 
   constructor(options: GroupsOptions) {
     this.#options = options;
-    options.client.onEvent((event) => {
+    options.events.onEvent((event) => {
       if (event.ev !== 'group' && (event.ev !== 'changed' || event.what !== 'group')) return;
       // All members get the event at once: too many to send each its list.
       this.#outdated?.add(event.group);

@@ -7,6 +7,7 @@ import { type AppState, changeConversation } from '../model/app-state.ts';
 import { latestProgress } from '../model/conversations.ts';
 import type { SessionPorts } from './ports.ts';
 import type { Reader } from './reader.ts';
+import type { ReloadEvents } from './reload-events.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 import { isUnsupported } from './unsupported.ts';
@@ -18,7 +19,8 @@ const perConnectionMs = 4;
 export const refreshesPerList = 20;
 
 export interface ListRefresherOptions extends Pick<SessionPorts, 'clock' | 'random'> {
-  readonly client: Pick<Client, 'onEvent' | 'ask' | 'crowd'>;
+  readonly client: Pick<Client, 'ask' | 'crowd'>;
+  readonly events: Pick<ReloadEvents, 'onEvent'>;
   readonly store: Store<AppState>;
   readonly reader: Pick<Reader, 'list' | 'refresh' | 'awaitedGroup'>;
 }
@@ -33,7 +35,7 @@ export class ListRefresher {
 
   constructor(options: ListRefresherOptions) {
     this.#options = options;
-    options.client.onEvent((event) => this.#received(event));
+    options.events.onEvent((event) => this.#received(event));
   }
 
   start(): void {

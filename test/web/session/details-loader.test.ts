@@ -1,4 +1,5 @@
 import t from 'tap';
+import type { Client } from '../../../src/client/client.ts';
 import type { ClientEvent } from '../../../src/client/types.ts';
 import { defaultSettings, initialState, selectCanModerate } from '../../../src/web/model/app-state.ts';
 import { newConversation } from '../../../src/web/model/conversations.ts';
@@ -31,8 +32,8 @@ async function openGroup(count: number, unknownKey = '') {
       };
       return { kind: 'receipt', value };
     },
-  } as unknown as ConstructorParameters<typeof DetailsLoader>[0];
-  const loader = new DetailsLoader(client, store);
+  } as unknown as Client;
+  const loader = new DetailsLoader(client, client, store);
   const requests = async (): Promise<string> => {
     await settle();
     return asked.splice(0).join();

@@ -28,7 +28,7 @@ function page() {
   const onEvent = (added: typeof listener) => {
     listener = added;
   };
-  const groups = new Groups({ client: { ask, onEvent }, store } as unknown as GroupsOptions);
+  const groups = new Groups({ client: { ask }, events: { onEvent }, store } as unknown as GroupsOptions);
   const after = async (kind: string, group: string): Promise<string> => {
     asked.length = 0;
     listener({ ev: 'group', kind, group } as ClientEvent);

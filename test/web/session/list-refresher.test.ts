@@ -33,6 +33,7 @@ function openPage({ crowd = 0, isOld = false, awaitedGroup = null as string | nu
   const client = { ask, crowd, onEvent: listeners.push.bind(listeners) } as never;
   new ListRefresher({
     client,
+    events: client,
     store,
     clock,
     random: seededRandom(1),
