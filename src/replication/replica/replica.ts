@@ -205,7 +205,8 @@ export class Replica<Result, Event> {
     if (this.#hints.withholds(message) || this.#pace.withholds(message)) return true;
     this.#hints.checkDeposed(message);
     // Without disk space, treat the message as lost: the leader repeats it.
-    const needsSpace = message.entries.length > 0 || message.snapshot !== null;
+    // A new leader's empty entry is as small as a vote, and reads wait for it.
+    const needsSpace = message.entries.some(({ data }) => data.length > 0) || message.snapshot !== null;
     if (needsSpace && !this.#options.diskSpace.acceptsEntries) return true;
     // A snapshot that this node does not need goes to the core, which tells the leader so.
     if (message.type === 'MsgSnap' && (message.snapshot?.meta.index ?? 0) > this.#driver.status().commit) {

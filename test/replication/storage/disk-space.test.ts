@@ -123,6 +123,16 @@ t.test(
   },
 );
 
+t.test('disk space: reads continue after an election among full disks', async (t) => {
+  const cluster = await TestCluster.led(3);
+  for (const id of cluster.ids) setFreeSpace(cluster, id, MIB);
+  await waitForCheck(cluster);
+  cluster.crash(cluster.led.id);
+  await cluster.until('another node leads', () => cluster.leader !== null, 5_000);
+  await t.resolves(cluster.finish(cluster.led.engine.barrier()));
+  await cluster.stopAll();
+});
+
 t.test('disk space: a single node that runs low refuses writes and accepts them again later', async (t) => {
   const cluster = await TestCluster.led(1);
   setFreeSpace(cluster, 1, 50 * MIB);
