@@ -26,7 +26,7 @@ export interface EngineOptions<Result, Event> {
   /** Damage for which the stored state was discarded. */
   readonly discarded?: { readonly message: string } | null;
   /** Omit to skip checks of free space. */
-  readonly disk?: Pick<Disk, 'space'>;
+  readonly disk?: Pick<Disk, 'space' | 'findDeleted'>;
   readonly diskSpace?: DiskSpaceLimits;
   readonly machine: StateMachine<Result, Event>;
   /** The machine already holds the stored state. */

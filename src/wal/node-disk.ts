@@ -17,6 +17,11 @@ export function nodeDisk(root: string, nowMs = (): number => performance.now()):
     assert(!relative.startsWith('..') && !relative.startsWith('/'), 'a path stays within the data directory');
     return join(root, relative);
   };
+  /** Open in mode `through`, with their paths. */
+  const watched = new Map<NodeFile, string>();
+  const unwatch = (path: string): void => {
+    for (const [file, own] of watched) if (`${own}/`.startsWith(`${path}/`)) watched.delete(file);
+  };
   return {
     async list(directory) {
       const names = await files.readdir(at(directory)).catch(ifAbsent([]));
@@ -26,15 +31,34 @@ export function nodeDisk(root: string, nowMs = (): number => performance.now()):
       const content = await files.readFile(at(path)).catch(ifAbsent(null));
       return content === null ? null : toUint8Array(content);
     },
-    replace: (path, content) => replaceFile(at(path), content),
-    remove: (path) => files.rm(at(path), { recursive: true, force: true }),
+    replace(path, content) {
+      unwatch(path);
+      return replaceFile(at(path), content);
+    },
+    remove(path) {
+      unwatch(path);
+      return files.rm(at(path), { recursive: true, force: true });
+    },
     makeDirectory: (path) => makeDirectory(at(path)),
     syncDirectory: (directory) => syncDirectory(at(directory)),
     async space() {
       const { bavail, blocks, bsize } = await files.statfs(root);
       return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
     },
-    open: (path, mode = 'buffered') => openFile(at(path), mode, nowMs),
+    async findDeleted() {
+      for (const [file, path] of watched) {
+        const isDeleted = file.isOpen && (await file.isDeletedFrom(at(path)));
+        // It may have been closed or removed meanwhile.
+        if (!file.isOpen) watched.delete(file);
+        else if (isDeleted && watched.has(file)) return path;
+      }
+      return null;
+    },
+    async open(path, mode = 'buffered') {
+      const file = await openFile(at(path), mode, nowMs);
+      if (mode === 'through') watched.set(file, path);
+      return file;
+    },
   };
 }
 
@@ -82,7 +106,7 @@ async function syncDirectory(path: string): Promise<void> {
   }
 }
 
-function openFile(path: string, mode: WriteMode, nowMs: () => number): Promise<DiskFile> {
+function openFile(path: string, mode: WriteMode, nowMs: () => number): Promise<NodeFile> {
   const { O_RDWR, O_CREAT, O_DSYNC } = fs.constants;
   const flags = O_RDWR | O_CREAT | (mode === 'through' ? O_DSYNC : 0);
   return new Promise((resolve, reject) => {
@@ -94,6 +118,7 @@ function openFile(path: string, mode: WriteMode, nowMs: () => number): Promise<D
 }
 
 class NodeFile implements DiskFile {
+  isOpen = true;
   readonly #descriptor: number;
   readonly #isSynchronous: boolean;
   readonly #nowMs: () => number;
@@ -147,7 +172,17 @@ class NodeFile implements DiskFile {
     });
   }
 
+  /** False if that is not known. */
+  async isDeletedFrom(path: string): Promise<boolean> {
+    const hasNoLink = await new Promise<boolean>((resolve) =>
+      fs.fstat(this.#descriptor, (error, stats) => resolve(error === null && stats.nlink === 0)),
+    );
+    // A file system that does not count links reports none for the path either.
+    return hasNoLink && (await files.stat(path).catch(ifAbsent(null)))?.nlink !== 0;
+  }
+
   close(): Promise<void> {
+    this.isOpen = false;
     return new Promise((resolve, reject) => {
       fs.close(this.#descriptor, (error) => (error ? reject(error) : resolve()));
     });

@@ -151,3 +151,24 @@ t.test('disk (memory): a crash keeps synced data and may lose unsynced data and 
   await t.rejects(disk.read('a'), /crashed/);
   t.equal(text(await after.read('a')), 'synced');
 });
+
+t.test('disk: finds an open file that another program has deleted or replaced, and no other', async (t) => {
+  const root = t.testdir({ wal: {}, old: {} });
+  const disk = nodeDisk(root);
+  for (const path of ['wal/open', 'wal/removed', 'wal/replaced', 'old/inside']) {
+    const file = await disk.open(path, 'through');
+    t.teardown(() => file.close());
+  }
+  await (await disk.open('wal/closed', 'through')).close();
+  fs.rmSync(join(root, 'wal/closed'));
+  await Promise.all([
+    disk.remove('wal/removed'),
+    disk.remove('old'),
+    disk.replace('wal/replaced', bytes('')),
+  ]);
+  t.equal(await disk.findDeleted?.(), null);
+  fs.rmSync(join(root, 'wal/open'));
+  t.equal(await disk.findDeleted?.(), 'wal/open');
+  fs.writeFileSync(join(root, 'wal/open'), 'a copy');
+  t.equal(await disk.findDeleted?.(), 'wal/open');
+});

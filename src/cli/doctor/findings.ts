@@ -167,7 +167,14 @@ function nodeFindings(node: NodeFacts, facts: ClusterFacts): readonly Finding[] 
       : status.alarms.map((alarm) => wrong('alarms', about, alarm, 'docs/failures.md'))),
     clock(node, about),
     ...(checkup === null
-      ? [look('checkup', about, 'no answer', 'It has another cluster key or an older version.')]
+      ? [
+          look(
+            'checkup',
+            about,
+            'no answer',
+            'It has another cluster key, an older version or a failing disk.',
+          ),
+        ]
       : checkupFindings(checkup, about, facts)),
   ];
 }

@@ -40,10 +40,12 @@ export function levelOf(space: DiskSpace, limits: DiskSpaceLimits, previous: Dis
   return isBelow(lowBytes, previous !== 'ample') ? 'low' : 'ample';
 }
 
+type MonitoredDisk = Pick<Disk, 'space' | 'findDeleted'>;
+
 export interface DiskSpaceMonitorOptions {
   readonly self: MemberId;
   /** Omit to assume enough space. */
-  readonly disk?: Pick<Disk, 'space'>;
+  readonly disk?: MonitoredDisk;
   readonly diskSpace?: DiskSpaceLimits;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -56,13 +58,15 @@ export interface DiskSpaceMonitorOptions {
   readonly report: (isLowOnSpace: boolean) => void;
 }
 
-/** Checks the free disk space of this node, and knows which other members are low on space. */
+/** Checks that this node has disk space and still has its log, and knows which other members are low on space. */
 export class DiskSpaceMonitor {
   readonly #options: DiskSpaceMonitorOptions;
   readonly #limits: DiskSpaceLimits;
   readonly #lowMembers = new Set<MemberId>();
   #space: DiskSpace | null = null;
   #level: DiskSpaceLevel = 'ample';
+  /** Counts as a full disk until a restart. The node does not exit, since a backup may still save its state. */
+  #deletedPath: string | null = null;
   #timer: Timer | null = null;
   #stopped = false;
 
@@ -83,7 +87,8 @@ export class DiskSpaceMonitor {
   }
 
   get acceptsEntries(): boolean {
-    return this.#level !== 'none';
+    // A backup needs a leader that has committed the entries in flight. No proposals follow them.
+    return this.#level !== 'none' || (this.#deletedPath !== null && this.isMajorityLow);
   }
 
   /** Null before the first check. */
@@ -110,6 +115,7 @@ export class DiskSpaceMonitor {
   alarms(): readonly string[] {
     const alarms: string[] = [];
     if (this.isMajorityLow) alarms.push('disk: too little room on a majority of nodes: writes are refused');
+    if (this.#deletedPath !== null) return [deletionAlarm(this.#deletedPath), ...alarms];
     const { freeSpace } = this;
     if (freeSpace === null || this.#level === 'ample') return alarms;
     const figures = `${inMib(freeSpace.freeBytes)} free, mark ${inMib(freeSpace.lowBytes)}`;
@@ -117,13 +123,15 @@ export class DiskSpaceMonitor {
     return [...alarms, `disk: low on space (${figures}): until there is room this node ${effect}`];
   }
 
-  async #check(disk: Pick<Disk, 'space'>): Promise<void> {
+  async #check(disk: MonitoredDisk): Promise<void> {
     const { self, clock, logger, isLeader, transferLeader, report } = this.#options;
     // If free space is unknown, assume enough: a full disk shows when a write fails.
     this.#space = await disk.space().catch(() => null);
+    await this.#checkDeletion(disk);
     if (this.#stopped) return;
     const previous = this.#level;
     this.#level = this.#space === null ? 'ample' : levelOf(this.#space, this.#limits, previous);
+    if (this.#deletedPath !== null) this.#level = 'none';
     const isLow = this.#level !== 'ample';
     this.setLow(self, isLow);
     if (this.#level !== previous) {
@@ -133,6 +141,16 @@ export class DiskSpaceMonitor {
     if (isLow && isLeader()) transferLeader((member) => !this.#lowMembers.has(member));
     this.#timer = clock.after(CHECK_EVERY_MS, () => void this.#check(disk), CHECK_EVERY_MS);
   }
+
+  async #checkDeletion(disk: MonitoredDisk): Promise<void> {
+    if (this.#deletedPath !== null || disk.findDeleted === undefined) return;
+    this.#deletedPath = await disk.findDeleted().catch(() => null);
+    if (this.#deletedPath !== null) this.#options.logger.error({}, deletionAlarm(this.#deletedPath));
+  }
+}
+
+function deletionAlarm(path: string): string {
+  return `disk: another program has deleted ${path}: this node takes no new entries. Make a backup before you stop it`;
 }
 
 function inMib(bytes: number): string {
