@@ -92,14 +92,23 @@ export class ChunkStore {
     return this.#change(address, async () => {
       if (this.has(address)) return;
       if (!(await this.#options.hasFreeSpace())) throw new CodedError('LOW_SPACE');
-      const directory = directoryOf(address);
-      if (!this.#directories.has(directory)) {
-        await this.#options.disk.makeDirectory(`${root}/${directory}`).catch(throwLowSpace);
-        this.#directories.add(directory);
-      }
-      await this.#writes.run(() => this.#options.disk.replace(pathOf(address), content).catch(throwLowSpace));
+      await this.#write(address, content).catch((error: unknown) => {
+        if (codeOf(error) !== 'ENOENT') throw error;
+        // Another program has deleted the directory.
+        this.#directories.delete(directoryOf(address));
+        return this.#write(address, content);
+      });
       this.#held.set(address, noValue);
     });
+  }
+
+  async #write(address: ChunkAddress, content: Uint8Array): Promise<void> {
+    const directory = directoryOf(address);
+    if (!this.#directories.has(directory)) {
+      await this.#options.disk.makeDirectory(`${root}/${directory}`).catch(throwLowSpace);
+      this.#directories.add(directory);
+    }
+    await this.#writes.run(() => this.#options.disk.replace(pathOf(address), content).catch(throwLowSpace));
   }
 
   /** Null if the chunk is missing. A damaged chunk is removed, so that it is fetched again. */
@@ -137,15 +146,19 @@ export class ChunkStore {
   }
 }
 
+function codeOf(error: unknown): unknown {
+  return error instanceof Error && 'code' in error ? error.code : null;
+}
+
 /** Treats a read error of the disk like a missing chunk. */
 function nullIfUnreadable(error: unknown): null {
-  if (error instanceof Error && 'code' in error && error.code === 'EIO') return null;
+  if (codeOf(error) === 'EIO') return null;
   throw error;
 }
 
 /** Converts the errors of a full disk. */
 function throwLowSpace(error: unknown): never {
-  const code = error instanceof Error && 'code' in error ? error.code : null;
+  const code = codeOf(error);
   if (code === 'ENOSPC' || code === 'EDQUOT') throw new CodedError('LOW_SPACE', undefined, { cause: error });
   throw error;
 }

@@ -160,3 +160,17 @@ t.test(
     t.strictSame(await store.read(address), hello);
   },
 );
+
+t.test('chunk store: chunks can be stored again after their directory was deleted', async (t) => {
+  const root = t.testdir({});
+  const store = await ChunkStore.open({
+    disk: nodeDisk(root),
+    hasFreeSpace: async () => true,
+    onLost: () => undefined,
+  });
+  await store.put(address, hello);
+  await rm(join(root, 'files'), { recursive: true });
+  t.equal(await store.read(address), null);
+  await store.put(address, hello);
+  t.strictSame(await store.read(address), hello);
+});
