@@ -60,8 +60,18 @@ export async function removeOtherStates(disk: Disk, keep: number): Promise<void>
  * that rebuild their state.
  */
 export async function discardState(disk: Disk): Promise<void> {
-  const highest = (await stateNumbers(disk)).at(-1) ?? 0;
-  await writePointer(disk, { number: highest + 1, made: false });
+  await writePointer(disk, { number: await unusedNumber(disk), made: false });
+}
+
+export async function unusedNumber(disk: Disk): Promise<number> {
+  return ((await stateNumbers(disk)).at(-1) ?? 0) + 1;
+}
+
+/** Makes an existing directory the current one, and removes the others. */
+export async function keepOnly(disk: Disk, number: number): Promise<void> {
+  await disk.syncDirectory('.');
+  await writePointer(disk, { number, made: true });
+  await removeOtherStates(disk, number);
 }
 
 function checksumText(line: string): string {

@@ -1,9 +1,8 @@
 import { StateDamage } from './damage.ts';
 import { openDatabase, openLevelOnDisk } from './database.ts';
-import { discardState, stateDirectory, stateNumbers } from './pointer.ts';
-import { openState, type StateOptions } from './state.ts';
+import { stateDirectory, stateNumbers } from './pointer.ts';
+import type { StateOptions } from './state.ts';
 import { isSealed } from './state-seal.ts';
-import type { StateStore } from './state-store.ts';
 
 /** Whether an empty state may replace the damaged one. Data of a newer version is not damage. */
 export function isReplaceable(error: unknown): error is StateDamage {
@@ -30,10 +29,4 @@ export async function checkUnlocked({
       if (!(error instanceof StateDamage)) throw error;
     }
   }
-}
-
-/** Replaces a damaged state by an empty one. The node gets its content from the log or from other nodes. */
-export async function replaceState(options: StateOptions): Promise<StateStore> {
-  await discardState(options.disk);
-  return await openState(options);
 }

@@ -6,34 +6,28 @@ import { CodedError } from '../base/errors.ts';
 import { MIB } from '../base/limits.ts';
 import { beginBatch, digestText, makeBatch } from './batch.ts';
 import { StateDamage } from './damage.ts';
-import {
-  type Database,
-  isCorruption,
-  type OpenLevel,
-  openDatabase,
-  openLevelOnDisk,
-  readError,
-  writeBatch,
-} from './database.ts';
+import { type Database, isCorruption, readError, writeBatch } from './database.ts';
 import { exportFrom } from './export.ts';
 import { Generation } from './generation.ts';
 import { Install } from './install.ts';
+import { createGeneration, openDirectory, openGeneration, type StateOptions } from './open-generation.ts';
 import { PendingBatch } from './pending.ts';
 import {
   discardState,
+  keepOnly,
   type Pointer,
   readPointer,
   removeOtherStates,
   stateDirectory,
+  unusedNumber,
   writePointer,
 } from './pointer.ts';
 import { RecordBuffers } from './record-list.ts';
 import { Scrub } from './scrub.ts';
 import { readThrough } from './staged-reader.ts';
-import { confirmOpened, verifySeal, writeSeal } from './state-seal.ts';
+import { writeSeal } from './state-seal.ts';
 import type { AppliedMark, SnapshotInstall, StateStore, StateWatcher, StreamRecord } from './state-store.ts';
 import { prepareTrims } from './stream-trim.ts';
-import { type RowReader, verifyState } from './verify.ts';
 
 /** Staged changes are written after this delay, or at once when they reach `BATCH_BYTES`. */
 const FLUSH_DELAY_MS = 150;
@@ -41,22 +35,11 @@ const BATCH_BYTES = 1 * MIB;
 /** Maximum number of concurrent exports; each one keeps the tables of its view on disk. */
 const MAX_EXPORTS = 8;
 
-export interface StateOptions {
-  /** Absolute path of the data directory, for `level`, which opens its files itself. */
-  readonly root: string;
-  /** The data directory as a `Disk`. */
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly openLevel?: OpenLevel;
-  /** Gets the rows while they are verified, which saves reading them again. */
-  readonly readRows?: RowReader;
-  /** Called after each batch. */
-  readonly onBatch?: (batch: { readonly durationMs: number; readonly bytes: number }) => void;
-}
+export type { StateOptions };
 
 /**
  * Opens and verifies the state, or creates it. Rejects with DATA_LOCKED, DISK_FAILED or `StateDamage` (DATA_DAMAGED).
- * After damage, `discardState` allows a new state to be built.
+ * After damage, `openReplacement` allows a new state to be built.
  */
 export async function openState(options: StateOptions): Promise<StateStore> {
   const { disk } = options;
@@ -71,26 +54,13 @@ export async function openState(options: StateOptions): Promise<StateStore> {
   return new LevelState(options, generation);
 }
 
-async function openGeneration(options: StateOptions, { number, made }: Pointer): Promise<Generation> {
-  const tables = await verifySeal(options.disk, stateDirectory(number));
-  const database = await openDirectory(options, number, !made);
-  try {
-    const state = await verifyState(database, options.readRows);
-    await confirmOpened(options.disk, stateDirectory(number));
-    if (!made) {
-      await options.disk.syncDirectory('.');
-      await writePointer(options.disk, { number, made: true });
-    }
-    return new Generation(number, database, state, tables);
-  } catch (error) {
-    await database.close();
-    throw readError(error);
-  }
-}
-
-function openDirectory(options: StateOptions, number: number, create: boolean): Promise<Database> {
-  const path = `${options.root}/${stateDirectory(number)}`;
-  return openDatabase(options.openLevel ?? openLevelOnDisk, path, create);
+/**
+ * Opens an empty state beside a damaged one, which it replaces when it first gets content. Until then the damaged files stay, and the next
+ * start tries them again: all nodes may have the same damage, and an operator may be able to undo it.
+ */
+export async function openReplacement(options: StateOptions): Promise<StateStore> {
+  const generation = await createGeneration(options, await unusedNumber(options.disk));
+  return new LevelState(options, generation, true);
 }
 
 class LevelState implements StateStore {
@@ -113,8 +83,12 @@ class LevelState implements StateStore {
   #replacing: Promise<void> = Promise.resolve();
   #watcher: StateWatcher | null = null;
   #scrub: Scrub | null = null;
+  /** See `openReplacement`. */
+  readonly #isReplacement: boolean;
+  #takingOver: Promise<void> | null = null;
 
-  constructor(options: StateOptions, generation: Generation) {
+  constructor(options: StateOptions, generation: Generation, isReplacement = false) {
+    this.#isReplacement = isReplacement;
     this.#options = options;
     this.#disk = options.disk;
     this.#clock = options.clock;
@@ -208,6 +182,7 @@ class LevelState implements StateStore {
     this.#installing = true;
     try {
       const number = this.#generation.number + 1;
+      if (this.#isReplacement) await this.#takeOver();
       await this.#replacing;
       await this.#disk.remove(stateDirectory(number));
       const database = await openDirectory(this.#options, number, true);
@@ -239,6 +214,7 @@ class LevelState implements StateStore {
       this.#closed = true;
       this.#timer?.cancel();
       await this.#writing;
+      await this.#takingOver;
       await this.#scrub?.stop();
       await this.#install?.abort();
       await this.#generation.close();
@@ -246,7 +222,17 @@ class LevelState implements StateStore {
     }
     if (this.#failure !== null) throw this.#failure;
     const { number, tables } = this.#generation;
-    await writeSeal(this.#disk, stateDirectory(number), tables);
+    if (this.#isReplacement && this.#takingOver === null) await this.#disk.remove(stateDirectory(number));
+    else await writeSeal(this.#disk, stateDirectory(number), tables);
+  }
+
+  /** Removes the damaged state first, since the disk may not hold two. */
+  async #takeOver(): Promise<void> {
+    this.#takingOver ??= keepOnly(this.#disk, this.#generation.number).catch(
+      (error) => void this.#fail(error),
+    );
+    await this.#takingOver;
+    this.#check();
   }
 
   #check(): void {
@@ -301,6 +287,7 @@ class LevelState implements StateStore {
   }
 
   async #writePending(generation: Generation, pending: PendingBatch): Promise<void> {
+    if (this.#isReplacement) await this.#takeOver();
     const obsolete = await generation.sweeper.cancelReused(pending);
     const trims = await prepareTrims(generation.database, generation.streams, pending);
     const batch = await beginBatch(generation.database, generation.rows, pending);

@@ -2,8 +2,8 @@ import { codedDisk } from '../../base/coded-disk.ts';
 import { CodedError } from '../../base/errors.ts';
 import { adminCommand } from '../../base/package-files.ts';
 import { StateDamage } from '../../store/damage.ts';
-import { checkUnlocked, isReplaceable, replaceState } from '../../store/repair.ts';
-import { openState, type StateOptions } from '../../store/state.ts';
+import { checkUnlocked, isReplaceable } from '../../store/repair.ts';
+import { openReplacement, openState, type StateOptions } from '../../store/state.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import type { RowReader } from '../../store/verify.ts';
 import { LogDamage } from '../../wal/damage.ts';
@@ -44,7 +44,7 @@ class SoleStateDamage extends CodedError {
 }
 
 /**
- * Opens or creates a node's data directory. A damaged state is discarded. A damaged log is refused unless the state covers all its entries,
+ * Opens or creates a node's data directory. A damaged state is replaced. A damaged log is refused unless the state covers all its entries,
  * because acknowledged entries may be lost. Rejects with DATA_DAMAGED, DATA_FOREIGN, DATA_LOCKED or DISK_FAILED.
  */
 export async function openDataDirectory(given: DataDirectoryOptions): Promise<DataDirectory> {
@@ -109,7 +109,7 @@ async function openWithoutState(
   const log = await openNodeLog(options, identity, null);
   try {
     if (isOnlyCopy(log.recovered)) throw new SoleStateDamage(discarded);
-    return { log, store: await replaceState(options), discarded, isLoaded: false };
+    return { log, store: await openReplacement(options), discarded, isLoaded: false };
   } catch (error) {
     await log.close();
     throw error;

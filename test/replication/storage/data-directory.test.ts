@@ -1,5 +1,5 @@
 /** A start loads the state machine while it verifies the state. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import t, { type Test } from 'tap';
@@ -8,6 +8,7 @@ import { CodedError } from '../../../src/base/errors.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { openDataDirectory } from '../../../src/replication/storage/data-directory.ts';
 import { openLevelOnDisk } from '../../../src/store/database.ts';
+import { stateNumbers } from '../../../src/store/pointer.ts';
 import { nodeDisk } from '../../../src/wal/node-disk.ts';
 
 const keys = Array.from({ length: 2_500 }, (_, at) => `a/${1_000 + at}`);
@@ -48,6 +49,7 @@ async function storedDirectory(t: Test) {
   await log.close();
   await store.close();
   return {
+    options,
     async open(machine: ReturnType<typeof machineOf>) {
       const { store, log, isLoaded, discarded } = await openDataDirectory({ ...options, machine });
       await log.close();
@@ -86,5 +88,33 @@ for (const refused of ['', 'a/2200']) {
     const machine = machineOf(refused);
     t.same(await directory.open(machine), { isLoaded: false, index: null, damage: 'hole' });
     t.same(machine.loaded, []);
+  });
+}
+
+for (const lost of ['CURRENT-STATE', 'state-1/CURRENT', 'state-1/000003.log']) {
+  t.test(`a state without ${lost} stays until it is replaced, and opens when that is back`, async (t) => {
+    const { options, open } = await storedDirectory(t);
+    const [path, aside] = [join(options.root, lost), join(options.root, 'aside')];
+    await rename(path, aside);
+    const before = await stateNumbers(options.disk);
+    for (const start of ['first', 'second'])
+      t.match(await open(machineOf()), { index: null, damage: String }, start);
+    t.same(await stateNumbers(options.disk), before);
+    await rename(aside, path);
+    t.same(await open(machineOf()), { isLoaded: true, index: 1, damage: null });
+  });
+}
+
+for (const source of ['the log', 'another node']) {
+  t.test(`a damaged state is removed when content comes from ${source}`, async (t) => {
+    const { options, open, loseRow } = await storedDirectory(t);
+    await loseRow('a/3000');
+    const { store, log } = await openDataDirectory(options);
+    t.same(await stateNumbers(options.disk), [1, 2]);
+    if (source === 'another node') await store.beginInstall();
+    else store.stage({ index: 1, term: 1, wallMs: 0, clusterMs: 0, engine: new Uint8Array(0) }, noChanges);
+    await Promise.all([log.close(), store.close()]);
+    t.same(await stateNumbers(options.disk), [2]);
+    t.equal((await open(machineOf())).damage, null);
   });
 }
