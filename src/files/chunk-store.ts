@@ -53,6 +53,8 @@ export class ChunkStore {
     const held = new PackedMap();
     const directories = new Set<string>();
     for (const directory of (await listed(disk, root)) ?? []) {
+      // If the files have a disk of their own, only root can read this.
+      if (directory === 'lost+found') continue;
       const names = await listed(disk, `${root}/${directory}`);
       if (names === null) continue;
       directories.add(directory);

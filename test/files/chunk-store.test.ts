@@ -62,9 +62,10 @@ t.test(
     const disk = new MemoryDisk();
     disk.plant(`${path}.tmp`, bytes('hel'));
     disk.plant('files/zz/note', bytes('not a chunk'));
+    disk.plant('files/lost+found/#12', bytes('of the file system'));
     const { store } = await open(disk);
     t.equal(store.count, 0);
-    t.strictSame(disk.files(), []);
+    t.strictSame(disk.files(), ['files/lost+found/#12']);
   },
 );
 
