@@ -4,7 +4,7 @@
  *
  * The directory is built beside its final path and renamed at the end, so a restore is complete or has no effect.
  */
-import { lchown, readdir, rename, stat } from 'node:fs/promises';
+import { lchown, lstat, readdir, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
@@ -71,10 +71,11 @@ export class Restorer implements BackupSink {
   }
 
   /**
-   * Rejects with CodedError DATA_FOREIGN if the directory is not empty. Removes the remains of an interrupted restore.
+   * Rejects with CodedError DATA_FOREIGN if the directory is not empty, or a link or mount point. Removes the remains of an interrupted restore.
    */
   static async begin(target: RestoreTarget): Promise<Restorer> {
     const { root, cluster, node, random53, clock } = target;
+    await checkReplaceable(root);
     if ((await nodeDisk(root).list('.')).length > 0) {
       throw new CodedError(
         'DATA_FOREIGN',
@@ -116,7 +117,9 @@ export class Restorer implements BackupSink {
     await store.close();
     await copyOwner(this.#staging);
     await rename(this.#staging, root).catch((error: unknown) => {
-      throw new CodedError('DATA_FOREIGN', `${root} is no longer empty.`, { cause: error });
+      throw new CodedError('DATA_FOREIGN', `${root} is no longer empty, or is a mount point.`, {
+        cause: error,
+      });
     });
     await nodeDisk(dirname(root)).syncDirectory('.');
   }
@@ -152,6 +155,20 @@ export class Restorer implements BackupSink {
     const founded: Directory = foundedBy([memberOf(self, this.#data.identity.incarnation)]);
     return encodeDirectory({ ...founded, expected, format });
   }
+}
+
+/** Fails before the work instead of at the final rename. A bind mount within one file system shows only then. */
+async function checkReplaceable(root: string): Promise<void> {
+  // The caller's next step reports other errors than a missing directory.
+  const own = await lstat(root).catch(() => null);
+  if (own === null) return;
+  if (own.isSymbolicLink())
+    throw new CodedError('DATA_FOREIGN', `${root} is a symbolic link. Name its target with --data.`);
+  if (own.dev !== (await stat(dirname(root))).dev)
+    throw new CodedError(
+      'DATA_FOREIGN',
+      `${root} is a mount point, which a restore cannot replace. Name a directory in it with --data, also for the node.`,
+    );
 }
 
 /**

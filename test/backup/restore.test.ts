@@ -1,6 +1,7 @@
+import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import t, { type Test } from 'tap';
 import { BackupReader, type BackupSink } from '../../src/backup/reader.ts';
 import { type BackupRecord, encodeRecord, RecordReader } from '../../src/backup/records.ts';
@@ -206,4 +207,18 @@ t.test('restore: does not overwrite a data directory that was created during the
   await restorer.abort();
   t.strictSame(await names(), ['node-2']);
   t.strictSame(await readdir(root), ['identity.json']);
+});
+
+t.test('restore: refuses a link or a mount point before it writes anything', async (t) => {
+  const { root, target, names } = restoreTarget(t);
+  await mkdir(join(dirname(root), 'disk'), { recursive: true });
+  await symlink('disk', root);
+  await t.rejects(Restorer.begin(target), { code: 'DATA_FOREIGN', message: /symbolic link/ });
+  await rm(root);
+  await mkdir(root);
+  if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', root]).status === 0) {
+    await t.rejects(Restorer.begin(target), { code: 'DATA_FOREIGN', message: /mount point/ });
+    spawnSync('umount', [root]);
+  } else t.pass('a mount point', { skip: 'needs the right to mount a small tmpfs' });
+  t.strictSame(await names(), ['disk', 'node-2']);
 });
