@@ -12,8 +12,8 @@ const SEAL = 'SEAL';
 const UNREAD = 'SEAL.unread';
 /** Tables that a start reads, newest first, so that its duration does not grow with the history. */
 const READ_BYTES = 32 * MIB;
-/** Files that `level` recreates. */
-const IGNORED = /^(LOCK|LOG|LOG\.old|SEAL.*)$/;
+/** The files that `level` reads (`ParseFileName` in LevelDB). It recreates its others, and ignores foreign ones such as `.DS_Store`. */
+const CONTENT = /^(CURRENT|MANIFEST-\d+|\d+\.(log|ldb|sst))$/;
 const TABLE = /\.ldb$/;
 const MANIFEST = /^MANIFEST-(\d+)$/;
 const LINE = /^(\S+) (\d+) ([0-9a-f]{8})$/;
@@ -36,13 +36,15 @@ export async function isSealed(disk: Disk, directory: string): Promise<boolean> 
  * last start did not reach `confirmOpened`. Without a seal (the process was killed), nothing else is checked. Throws `StateDamage`.
  */
 export async function verifySeal(disk: Disk, directory: string, readBytes = READ_BYTES): Promise<TableSums> {
-  const names = (await disk.list(directory)).filter((name) => !IGNORED.test(name));
+  const names = (await disk.list(directory)).filter((name) => CONTENT.test(name));
   const sealed = await readSums(disk, `${directory}/${SEAL}`);
   if (sealed === null) return await verifyUnread(disk, directory, names);
   const present = new Set(names);
   const unread = new Map<string, FileSum>();
   let tableBytes = 0;
   for (const [name, sum] of [...sealed].reverse()) {
+    // Seals of earlier versions list foreign files too.
+    if (!CONTENT.test(name)) continue;
     if (!present.delete(name)) throw damage(`${directory}/${name} is missing`);
     if (TABLE.test(name)) tableBytes += sum.bytes;
     if (TABLE.test(name) && tableBytes > readBytes) unread.set(name, sum);
@@ -88,7 +90,7 @@ export async function writeSeal(disk: Disk, directory: string, known: TableSums)
   const names = await disk.list(directory);
   const firstNew = firstNewNumber(names);
   for (const name of names) {
-    if (IGNORED.test(name)) continue;
+    if (!CONTENT.test(name)) continue;
     const unchanged = Number.parseInt(name, 10) < firstNew ? known.get(name) : undefined;
     if (unchanged === undefined) await syncFile(disk, `${directory}/${name}`);
     const sum = unchanged ?? (await checksumFile(disk, `${directory}/${name}`));

@@ -1,5 +1,5 @@
 /** A start loads the state machine while it verifies the state. */
-import { mkdtemp, rename, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import t, { type Test } from 'tap';
@@ -118,3 +118,20 @@ for (const source of ['the log', 'another node']) {
     t.equal((await open(machineOf())).damage, null);
   });
 }
+
+t.test('files that a file manager or a NAS adds, changes or removes are no damage', async (t) => {
+  const { options, open } = await storedDirectory(t);
+  const at = (name: string) => join(options.root, 'state-1', name);
+  for (const change of [
+    () => writeFile(at('.DS_Store'), 'new'),
+    () => writeFile(at('.DS_Store'), 'changed'),
+    () => rm(at('.DS_Store')),
+    () => writeFile(at('._000003.log'), 'attributes'),
+    () => mkdir(at('@eaDir')),
+  ]) {
+    await change();
+    t.same(await open(machineOf()), { isLoaded: true, index: 1, damage: null });
+  }
+  await writeFile(at('000099.log'), '');
+  t.match(await open(machineOf()), { index: null, damage: String }, 'a file that level would read');
+});
