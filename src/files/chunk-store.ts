@@ -8,6 +8,9 @@ import { type ChunkAddress, isAddress, manifestBytes } from '../protocol/manifes
 import { addressOf } from './digest.ts';
 
 const root = 'files';
+/** Other names are left alone: `lost+found`, or what the directory held before a node got it. */
+const ownDirectory = /^[0-9a-f]{2}$/;
+const ownFile = /^[0-9a-f]{64}(\.tmp)?$/;
 /** Each write syncs the disk, which delays the log. Concurrent writes would not be faster. */
 const maxWrites = 1;
 const maxWaitingWrites = 256;
@@ -53,14 +56,13 @@ export class ChunkStore {
     const held = new PackedMap();
     const directories = new Set<string>();
     for (const directory of (await listed(disk, root)) ?? []) {
-      // If the files have a disk of their own, only root can read this.
-      if (directory === 'lost+found') continue;
+      if (!ownDirectory.test(directory)) continue;
       const names = await listed(disk, `${root}/${directory}`);
       if (names === null) continue;
       directories.add(directory);
       for (const name of names) {
         if (isAddress(name) && name.startsWith(directory)) held.set(name, noValue);
-        else await disk.remove(`${root}/${directory}/${name}`);
+        else if (ownFile.test(name)) await disk.remove(`${root}/${directory}/${name}`);
       }
     }
     return new ChunkStore(options, held, directories);

@@ -56,18 +56,15 @@ t.test('chunk store: after a crash during a write the chunk is complete or absen
   }
 });
 
-t.test(
-  'chunk store: opening removes files of interrupted writes, and files that are no chunks',
-  async (t) => {
-    const disk = new MemoryDisk();
-    disk.plant(`${path}.tmp`, bytes('hel'));
-    disk.plant('files/zz/note', bytes('not a chunk'));
-    disk.plant('files/lost+found/#12', bytes('of the file system'));
-    const { store } = await open(disk);
-    t.equal(store.count, 0);
-    t.strictSame(disk.files(), ['files/lost+found/#12']);
-  },
-);
+t.test('chunk store: opening removes files of interrupted writes, and none of other programs', async (t) => {
+  const disk = new MemoryDisk();
+  disk.plant(`${path}.tmp`, bytes('hel'));
+  const foreign = ['files/12/photo.jpg', 'files/lost+found/#12', 'files/note', 'files/reports/2026/may'];
+  for (const other of foreign) disk.plant(other, bytes('not a chunk'));
+  const { store } = await open(disk);
+  t.equal(store.count, 0);
+  t.strictSame(disk.files(), foreign);
+});
 
 t.test(
   'chunk store: a file in place of a directory is replaced, and the lost chunks can be stored again',
