@@ -1,4 +1,5 @@
-import { open, rename, rm, writeFile } from 'node:fs/promises';
+import { open, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
 import { syncParent } from '../../base/sync-parent.ts';
 
@@ -20,6 +21,7 @@ export async function writeWhole(
   file: string,
   content: AsyncIterable<string> | AsyncIterable<Uint8Array>,
 ): Promise<void> {
+  if (await isDevice(file)) throw new CodedError('USAGE', `${file} is a device or pipe: name a file`);
   const part = `${file}.part`;
   // An existing file would keep its mode, or may be a link.
   await rm(part, { force: true });
@@ -42,4 +44,10 @@ export async function writeWhole(
       throw new CodedError('USAGE', `${file} cannot be written: ${code}`, { cause: error });
     throw error;
   }
+}
+
+/** A rename would replace it. `/dev/stdout` may lead to an ordinary file. */
+async function isDevice(file: string): Promise<boolean> {
+  const found = await stat(file).catch(() => null);
+  return found !== null && (dirname(resolve(file)) === '/dev' || !(found.isFile() || found.isDirectory()));
 }

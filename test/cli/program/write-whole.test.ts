@@ -1,4 +1,5 @@
-import { existsSync, fstatSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, fstatSync, statSync } from 'node:fs';
 import { open, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
@@ -69,3 +70,10 @@ t.test(
     ]);
   },
 );
+
+t.test('a pipe is refused instead of replaced', async (t) => {
+  const pipe = join(t.testdir({}), 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  await t.rejects(writeWhole(pipe, content()), { code: 'USAGE', message: /device or pipe/ });
+  t.ok(statSync(pipe).isFIFO());
+});
