@@ -28,13 +28,18 @@ const TIMEOUT_MS = 10_000;
 export async function requestEverythingAgain(participants: Participants): Promise<readonly Violation[]> {
   const { answers } = participants.records;
   const before = answers.all.length;
+  const startMs = participants.world.nowMs;
   // The first round logs line clients in, so that the second one can send.
   sendLines(participants);
   let open = await countUnanswered(participants);
   sendLines(participants);
   sendAllRequests(participants);
   open += await countUnanswered(participants);
-  const refused = checkRefusals(answers.all.slice(before), noFaults);
+  // A line is not repeated, so one that an earlier fault has lost may time out only now. `checkRun` judges it.
+  const judged = answers.all
+    .slice(before)
+    .filter(({ through, requestedAtMs }) => through !== 'line' || requestedAtMs >= startMs);
+  const refused = checkRefusals(judged, noFaults);
   return [...refused, ...describeFailures(participants, open)];
 }
 
