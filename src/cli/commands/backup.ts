@@ -21,7 +21,7 @@ import { operatorClient, printFailure } from '../cluster/operator-command.ts';
 import { type Arguments, type Flag, refuseOperands } from '../program/arguments.ts';
 import { installedService } from '../program/installed-service.ts';
 import { exitRejected } from '../program/outcome-codes.ts';
-import { findConfig } from '../program/places.ts';
+import { findConfig, findPlace } from '../program/places.ts';
 import { measured, workBar } from '../program/work-bar.ts';
 import { writeWhole } from '../program/write-whole.ts';
 import { backupName, removeOldBackups, requireDirectory } from './backup-rotation.ts';
@@ -45,7 +45,7 @@ export const backupFlags: readonly Flag[] = [
   {
     name: 'data',
     value: 'DIR',
-    help: 'restore: that directory (default: that of conclave.service on this machine, else data/node-N)',
+    help: 'restore: that directory (default: that of conclave.service on this machine, else where the node starts)',
   },
   {
     name: 'survivor',
@@ -193,7 +193,7 @@ export function restorePlace(
       `conclave.service of this machine is node ${service.node}: leave --id out, or name the directory of node ${node} with --data`,
     );
   }
-  return { node, root: resolve(given ?? service?.data ?? join('data', `node-${node}`)) };
+  return { node, root: resolve(given ?? service?.data ?? findPlace(args).dataOf(node)) };
 }
 
 async function readBackup(

@@ -1,10 +1,11 @@
-import { chmodSync } from 'node:fs';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import t from 'tap';
 import { parseConfig } from '../../../src/base/config.ts';
 import { backupFlags, restorePlace } from '../../../src/cli/commands/backup.ts';
 import { type Arguments, readArguments } from '../../../src/cli/program/arguments.ts';
 import { serviceOf } from '../../../src/cli/program/installed-service.ts';
+import { systemPlace, usualPlace } from '../../../src/cli/program/places.ts';
 
 const files: Readonly<Record<string, string>> = {
   '/etc/conclave/node.env': '# node 2\nCONCLAVE_ID="2"\nOTHER=a\n',
@@ -69,5 +70,14 @@ t.test(
     t.throws(() => restorePlace(args('--id', '1'), '/etc/conclave/a.json', config), { message: /is node 2/ });
     process.env.PATH = join(directory, 'none');
     t.match(restorePlace(args(), '/srv/b.json', config), { node: 1, root: /\/data\/node-1$/ });
+    mkdirSync(join(directory, 'conclave'));
+    writeFileSync(join(directory, 'conclave', 'cluster.config.json'), '');
+    Object.assign(process.env, { XDG_CONFIG_HOME: directory, XDG_DATA_HOME: '/home/ann/share' });
+    t.chdir(directory);
+    const { root } = restorePlace(args(), '/srv/b.json', config);
+    // An installed node's configuration wins over the user's.
+    const expected =
+      usualPlace() === systemPlace ? '/var/lib/conclave/data' : '/home/ann/share/conclave/node-1';
+    t.equal(root, expected, 'outside a checkout');
   },
 );
