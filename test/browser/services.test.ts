@@ -93,6 +93,13 @@ await inBrowser(
         await ann.type('Builds\n', 'Webhook name');
         const url = await page.getByLabel('URL for Builds').inputValue();
         await ann.inspect(t, 'webhooks');
+        const copied = page.getByText(/^Copied|to copy the selected text/);
+        await ann.press(/^Copy$/);
+        await copied.waitFor();
+        await page.getByLabel('Webhook name').clear();
+        await ann.type('Alerts\n', 'Webhook name');
+        await page.getByLabel('URL for Alerts').waitFor();
+        await t.resolves(copied.waitFor({ state: 'hidden' }), 'the next URL is not called copied');
         await ann.keys('Escape');
         await fetch(url, {
           method: 'POST',

@@ -19,6 +19,7 @@ export function CopyField({ label, value, texts }: Props): JSX.Element {
   const input = useRef<HTMLInputElement>(null);
   const [result, setResult] = useState('');
   useLayoutEffect(() => {
+    setResult('');
     input.current?.focus();
     input.current?.setSelectionRange(0, value.length, 'backward');
     input.current?.scrollTo(0, 0);
