@@ -84,7 +84,7 @@ export class DeferredEvents {
     return event.kind === 'changed' ? this.#deferChange(event.change, least) : null;
   }
 
-  /** The same for an event whose readers the view may not tell later. False if it is not deferred. */
+  /** Stores the readers with the event, since the group may change or be deleted before delivery. False if it is not deferred. */
   deferGroupEvent(event: GroupEvent, readers: readonly DeferredReader[], least: CrowdSizes): boolean {
     const isFull = this.#urgent >= maxDeferredEvents.urgent || this.#events.length >= maxDeferredEvents.all;
     if (isFull || readers.length < least.messages) return false;

@@ -7,7 +7,7 @@ import type { Push } from './ports.ts';
 import { sizeOf } from './recent-messages.ts';
 import { keptMs } from './shared-reads.ts';
 
-/** Everything is forgotten beyond it. */
+/** The cache is cleared at this size. */
 export const maxSharedBytes = 4 * MIB;
 
 /** Decodes and encodes a missed message once for all readers who got the same record or message object. */

@@ -12,7 +12,7 @@ const SEAL = 'SEAL';
 const UNREAD = 'SEAL.unread';
 /** Tables that a start reads, newest first, so that its duration does not grow with the history. */
 const READ_BYTES = 32 * MIB;
-/** The files that `level` reads (`ParseFileName` in LevelDB). It recreates its others, and ignores foreign ones such as `.DS_Store`. */
+/** The files that `level` reads (`ParseFileName` in LevelDB). It recreates LOCK and LOG, and ignores files such as `.DS_Store`. */
 const CONTENT = /^(CURRENT|MANIFEST-\d+|\d+\.(log|ldb|sst))$/;
 const TABLE = /\.ldb$/;
 const MANIFEST = /^MANIFEST-(\d+)$/;

@@ -77,7 +77,7 @@ const flushMs = 60_000;
 const lingerMs = 2_000;
 /** The same while the node stops. */
 const stopLingerMs = 300;
-/** Any web page can make a browser send this to any port, with commands as the lines of its body. Other methods with a body need consent. */
+/** Any web page can make a browser send this to any port, with commands as the lines of its body. Other methods need a CORS preflight. */
 const httpPost = /^POST \S+ HTTP\/1\.[01]$/;
 
 /** Answers the lines of one connection strictly in order. */

@@ -18,7 +18,7 @@ const channelEvent =
 const joinEvent = /^\s*\*+ (?:Joins|Parts): |joined the channel$/;
 const topicEvent =
   /(?:changed the topic of \S+ to: |Topic for \S+: )(.*)|changes topic to ['"](.*)['"]$|has changed topic for .*to "(.*)"$/;
-/** Conversations with services hold passwords. Clients join the name to a network or date; with a `#`, it is a channel. */
+/** Conversations with services hold passwords. A file name may also contain a network or date; one with `#` is a channel's. */
 const service = /(?:^|\/)(?:[^/#]*[-_. ])?(?:nickserv|chanserv|\*status)(?![a-z])[^/#]*(?:$|\/)/i;
 
 export const irc: Reader = {
