@@ -1,6 +1,7 @@
 import { ADDRCONFIG, type LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import type { LookupFunction } from 'node:net';
+import { errorCodeOf } from './system-error.ts';
 
 /** How long a connection waits for a new answer if there is an earlier one. */
 const freshAnswerMs = 100;
@@ -25,7 +26,7 @@ export function cachedLookup(resolve = systemResolve): LookupFunction {
       return addresses;
     } catch (error) {
       // The name was removed, so its address may belong to another machine.
-      if (error instanceof Error && 'code' in error && error.code === 'ENOTFOUND') answers.delete(host);
+      if (errorCodeOf(error) === 'ENOTFOUND') answers.delete(host);
       const last = answers.get(host);
       if (last === undefined) throw error;
       return last;

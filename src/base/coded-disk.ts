@@ -1,5 +1,6 @@
 import type { Disk, DiskFile } from './disk.ts';
 import { CodedError } from './errors.ts';
+import { errorCodeOf } from './system-error.ts';
 
 /**
  * Converts the disk's errors: DISK_FAILED for errors of the platform, DATA_DAMAGED where a file is in the place of a directory or the reverse,
@@ -39,13 +40,9 @@ async function coded<Value>(path: string, work: Promise<Value>): Promise<Value> 
   } catch (error) {
     if (error instanceof CodedError) throw error;
     const text = error instanceof Error ? error.message : String(error);
-    const place = misplaced[errnoOf(error)];
+    const place = misplaced[errorCodeOf(error) ?? ''];
     const name = path === '.' ? 'The data directory' : path;
     if (place !== undefined) throw new CodedError('DATA_DAMAGED', `${name} ${place}`, { cause: error });
     throw new CodedError('DISK_FAILED', `The disk failed: ${path}: ${text}`, { cause: error });
   }
-}
-
-function errnoOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : '';
 }

@@ -1,4 +1,5 @@
 import { CodedError } from './errors.ts';
+import { errorCodeOf } from './system-error.ts';
 
 const reasons: Readonly<Record<string, string>> = {
   EADDRINUSE: 'is in use by another process',
@@ -12,7 +13,7 @@ const reasons: Readonly<Record<string, string>> = {
 
 /** Explains why a port could not be opened: PORT_IN_USE if an operator can fix it, else the original error. */
 export function portError(error: Error, host: string, port: number, what: string): Error {
-  const why = 'code' in error ? reasons[String(error.code)] : undefined;
+  const why = reasons[errorCodeOf(error) ?? ''];
   if (why === undefined) return error;
   const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
   return new CodedError('PORT_IN_USE', `${what}: ${address} ${why}`, { cause: error });

@@ -1,5 +1,6 @@
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { errorCodeOf } from './system-error.ts';
 
 /** Some systems and network shares cannot sync a directory, and one may be writable without being readable. */
 const unsupported: ReadonlySet<unknown> = new Set(['EACCES', 'EINVAL', 'EISDIR', 'ENOTSUP', 'EPERM']);
@@ -14,6 +15,6 @@ export async function syncParent(path: string): Promise<void> {
       await directory.close();
     }
   } catch (error) {
-    if (!(error instanceof Error && 'code' in error && unsupported.has(error.code))) throw error;
+    if (!unsupported.has(errorCodeOf(error))) throw error;
   }
 }

@@ -7,6 +7,7 @@ import { constants } from 'node:fs';
 import { copyFile, type FileHandle, link, mkdir, open, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { CodedError } from '../base/errors.ts';
+import { errorCodeOf } from '../base/system-error.ts';
 import { numberedName, safeFileName } from '../protocol/file-name.ts';
 import type { FileSource, FileTaker } from './ports.ts';
 
@@ -79,14 +80,14 @@ async function linkExclusively(part: string, path: string): Promise<boolean> {
     await link(part, path);
     return true;
   } catch (error) {
-    if (codeOf(error) === 'EEXIST') return false;
+    if (errorCodeOf(error) === 'EEXIST') return false;
   }
   // The file system may lack hard links.
   try {
     await copyFile(part, path, constants.COPYFILE_EXCL);
     return true;
   } catch (error) {
-    if (codeOf(error) === 'EEXIST') return false;
+    if (errorCodeOf(error) === 'EEXIST') return false;
     throw error;
   }
 }
@@ -106,8 +107,4 @@ async function readExactly(handle: FileHandle, from: number, to: number): Promis
     at += bytesRead;
   }
   return bytes;
-}
-
-function codeOf(error: unknown): string | null {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : null;
 }

@@ -4,6 +4,7 @@ import type { Disk } from '../base/disk.ts';
 import { CodedError } from '../base/errors.ts';
 import { PackedMap } from '../base/packed-map.ts';
 import { Semaphore } from '../base/semaphore.ts';
+import { errorCodeOf } from '../base/system-error.ts';
 import { type ChunkAddress, isAddress, manifestBytes } from '../protocol/manifest.ts';
 import { addressOf } from './digest.ts';
 
@@ -97,7 +98,7 @@ export class ChunkStore {
       if (this.has(address)) return;
       if (!(await this.#options.hasFreeSpace())) throw new CodedError('LOW_SPACE');
       await this.#write(address, content).catch((error: unknown) => {
-        if (codeOf(error) !== 'ENOENT') throw error;
+        if (errorCodeOf(error) !== 'ENOENT') throw error;
         // Another program has deleted the directory.
         this.#directories.delete(directoryOf(address));
         return this.#write(address, content);
@@ -150,19 +151,15 @@ export class ChunkStore {
   }
 }
 
-function codeOf(error: unknown): unknown {
-  return error instanceof Error && 'code' in error ? error.code : null;
-}
-
 /** Treats a read error of the disk like a missing chunk. */
 function nullIfUnreadable(error: unknown): null {
-  if (codeOf(error) === 'EIO') return null;
+  if (errorCodeOf(error) === 'EIO') return null;
   throw error;
 }
 
 /** Converts the errors of a full disk. */
 function throwLowSpace(error: unknown): never {
-  const code = codeOf(error);
+  const code = errorCodeOf(error);
   if (code === 'ENOSPC' || code === 'EDQUOT') throw new CodedError('LOW_SPACE', undefined, { cause: error });
   throw error;
 }

@@ -2,6 +2,7 @@ import type { AbstractChainedBatch, AbstractLevel } from 'abstract-level';
 import { Level } from 'level';
 import { CodedError } from '../base/errors.ts';
 import { MIB } from '../base/limits.ts';
+import { errorCodeOf } from '../base/system-error.ts';
 import { StateDamage } from './damage.ts';
 
 export type Operation =
@@ -49,7 +50,7 @@ export async function openDatabase(openLevel: OpenLevel, path: string, create: b
 function openError(path: string, error: unknown): CodedError {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   const text = cause instanceof Error ? cause.message : String(cause);
-  if (codeOf(cause) === 'LEVEL_LOCKED') {
+  if (errorCodeOf(cause) === 'LEVEL_LOCKED') {
     return new CodedError('DATA_LOCKED', `Another process uses ${path}.`, { cause });
   }
   if (RESOURCE_ERRORS.test(text)) {
@@ -64,7 +65,7 @@ function openError(path: string, error: unknown): CodedError {
 export function readError(error: unknown): CodedError {
   if (error instanceof CodedError) return error;
   const text = error instanceof Error ? error.message : String(error);
-  if (codeOf(error)?.endsWith('_NOT_OPEN') === true) {
+  if (errorCodeOf(error)?.endsWith('_NOT_OPEN') === true) {
     return new CodedError('UNAVAILABLE', 'The state is closed.', { cause: error });
   }
   if (RESOURCE_ERRORS.test(text)) {
@@ -76,10 +77,6 @@ export function readError(error: unknown): CodedError {
 /** Whether a write failed because `level` found damage in its own files during a compaction. */
 export function isCorruption(error: unknown): boolean {
   return error instanceof Error && /^corruption|checksum mismatch|bad block/i.test(error.message);
-}
-
-function codeOf(error: unknown): string | null {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : null;
 }
 
 /** The README explains why every batch is synced. `memory-level` ignores this option. */

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { CodedError } from '../base/errors.ts';
 import { isLoopback } from '../base/loopback.ts';
 import { syncParent } from '../base/sync-parent.ts';
+import { errorCodeOf } from '../base/system-error.ts';
 import {
   type Issuer,
   keyIdentifierOf,
@@ -186,7 +187,7 @@ async function readText(directory: string, name: string): Promise<string> {
   try {
     return pemText(await readFile(join(directory, name)));
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'unreadable';
+    const code = errorCodeOf(error) ?? 'unreadable';
     throw new CodedError('TLS_INVALID', `${join(directory, name)} is needed to renew: ${code}`);
   }
 }

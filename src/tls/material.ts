@@ -4,6 +4,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { CodedError } from '../base/errors.ts';
 import { adminCommand } from '../base/package-files.ts';
+import { errorCodeOf } from '../base/system-error.ts';
 import type { PeerTlsPaths, ServerTlsPaths } from '../base/transport-config.ts';
 import { namedNode } from './node-name.ts';
 import { pemText } from './pem-text.ts';
@@ -127,7 +128,7 @@ async function read(path: string, isPrivate: boolean): Promise<string> {
   } catch (error) {
     if (error instanceof CodedError && error.code === 'BAD_ENCODING') throw invalid(`${path} is no text`);
     if (error instanceof CodedError) throw error;
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'unreadable';
+    const code = errorCodeOf(error) ?? 'unreadable';
     if (code === 'ENOENT') throw invalid(`${path} is missing: ${hint}`);
     if (code === 'EACCES') {
       throw invalid(

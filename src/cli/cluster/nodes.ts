@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { type ClusterConfig, parseConfig } from '../../base/config.ts';
 import { CodedError } from '../../base/errors.ts';
 import { isLoopback } from '../../base/loopback.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 import { decodeText } from '../../base/text-decoding.ts';
 import { parseAddresses, type ServerAddress } from '../../client/index.ts';
 import type { Arguments, Flag } from '../program/arguments.ts';
@@ -59,7 +60,7 @@ export function readConfig(path: string): ClusterConfig {
     text = decodeText(readFileSync(path));
   } catch (error) {
     if (error instanceof CodedError) throw refuse(`: ${error.message}`, error);
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'unreadable';
+    const code = errorCodeOf(error) ?? 'unreadable';
     const reason = code === 'ENOENT' ? 'there is no such file' : code;
     throw refuse(`: ${reason}; name another one with --config`, error);
   }

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { CodedError, type ErrorCode, errorTable } from '../../base/errors.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 import type { HttpCaller, HttpRequest, ServerAddress } from '../../client/index.ts';
 import { type SignedRequest, signRequest } from '../../gateway/operations/request-signature.ts';
 
@@ -221,5 +222,5 @@ export function textOf({ host, port }: ServerAddress): string {
 
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  return 'code' in error ? String(error.code) : error.message;
+  return errorCodeOf(error) ?? error.message;
 }

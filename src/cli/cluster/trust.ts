@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { CodedError } from '../../base/errors.ts';
 import { isLoopback } from '../../base/loopback.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 import { isPlainText } from '../../base/transport-config.ts';
 import { keyDirectory, keyFiles } from '../../tls/key-directory.ts';
 import { pemText } from '../../tls/pem-text.ts';
@@ -61,7 +62,7 @@ function read(path: string): string {
   try {
     return pemText(readFileSync(path));
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'unreadable';
+    const code = errorCodeOf(error) ?? 'unreadable';
     throw new CodedError('TLS_INVALID', `${path} cannot be read: ${code}`);
   }
 }

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { basename } from 'node:path';
 import { CodedError, errorTable } from '../../base/errors.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 import { type Client, openSource, type ProgressListener, saveFile } from '../../client/index.ts';
 import type { Verdict } from '../../dialects/port.ts';
 import { escapeLine } from '../../protocol/escape.ts';
@@ -151,7 +152,7 @@ export class FileTransfers {
 }
 
 function unreadableText(path: string, error: unknown): string {
-  const isAbsent = error instanceof Error && 'code' in error && error.code === 'ENOENT';
+  const isAbsent = errorCodeOf(error) === 'ENOENT';
   if (isAbsent) return `File '${escapeLine(path)}' does not exist.`;
   const reason = error instanceof Error ? error.message : 'it cannot be read';
   return `File '${escapeLine(path)}' cannot be read: ${escapeLine(reason)}`;

@@ -7,6 +7,7 @@ import { networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import { isUnspecified, listenHost, type NodeConfig } from '../../base/config.ts';
 import { isLoopback } from '../../base/loopback.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 
 /** The unit hides them: ProtectHome and PrivateTmp. */
 const hiddenDirectories = ['/home', '/root', '/run/user', '/tmp', '/var/tmp'];
@@ -115,7 +116,7 @@ function lowestOpenPort(): number {
 function failureOfListening(host: string, port: number): Promise<string | null> {
   return new Promise((resolve) => {
     const server = createServer();
-    server.once('error', (error) => resolve('code' in error ? String(error.code) : error.message));
+    server.once('error', (error) => resolve(errorCodeOf(error) ?? error.message));
     server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(null)));
   });
 }

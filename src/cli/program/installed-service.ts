@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 
 export interface InstalledService {
   readonly configPath: string;
@@ -48,7 +49,7 @@ function readEnvironmentFile(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'unreadable';
+    const code = errorCodeOf(error) ?? 'unreadable';
     if (code === 'ENOENT') return '';
     throw new CodedError(
       'USAGE',

@@ -2,6 +2,7 @@ import { open, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
 import { syncParent } from '../../base/sync-parent.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 
 const localErrors: ReadonlySet<string> = new Set([
   'EACCES',
@@ -38,7 +39,7 @@ export async function writeWhole(
     await syncParent(file);
   } catch (error) {
     await rm(part, { force: true });
-    const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+    const code = errorCodeOf(error) ?? '';
     // Reported as an error of this disk: asking another node does not help.
     if (localErrors.has(code))
       throw new CodedError('USAGE', `${file} cannot be written: ${code}`, { cause: error });

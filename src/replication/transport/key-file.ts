@@ -7,6 +7,7 @@ import { link, mkdtemp, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
 import { syncParent } from '../../base/sync-parent.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 import { hexSecret } from '../../base/text-decoding.ts';
 
 export const keyBytes = 32;
@@ -24,10 +25,9 @@ export async function createKeyFile(path: string, what: string): Promise<void> {
     }
     await syncParent(path);
   } catch (error) {
-    if (codeOf(error) === 'EEXIST') return;
-    throw new CodedError('KEY_MISSING', `${what} ${path} cannot be made: ${codeOf(error)}`, {
-      cause: error,
-    });
+    const code = errorCodeOf(error) ?? 'unknown error';
+    if (code === 'EEXIST') return;
+    throw new CodedError('KEY_MISSING', `${what} ${path} cannot be made: ${code}`, { cause: error });
   }
 }
 
@@ -57,17 +57,12 @@ export async function readKeyFile(path: string, what: string): Promise<Uint8Arra
       await file.close();
     }
   } catch (error) {
-    if (codeOf(error) === 'ENOENT') return null;
+    const code = errorCodeOf(error) ?? 'unknown error';
+    if (code === 'ENOENT') return null;
     if (error instanceof CodedError) throw error;
-    throw new CodedError('KEY_WRONG', `${what} ${path} cannot be read: ${codeOf(error)}`, {
-      cause: error,
-    });
+    throw new CodedError('KEY_WRONG', `${what} ${path} cannot be read: ${code}`, { cause: error });
   }
   const key = hexSecret(content, keyBytes);
   if (key === null) throw new CodedError('KEY_WRONG', `${what} ${path} is not ${keyBytes * 2} hex digits`);
   return key;
-}
-
-function codeOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
 }

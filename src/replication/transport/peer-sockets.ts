@@ -20,6 +20,7 @@ import {
 } from 'node:tls';
 import { cachedLookup } from '../../base/cached-lookup.ts';
 import { portError } from '../../base/port-error.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 import type { PeerMaterial } from '../../tls/material.ts';
 import { namedNode } from '../../tls/node-name.ts';
 import type { MaterialSource } from '../../tls/transport-security.ts';
@@ -157,7 +158,7 @@ export class PeerSockets {
     server.on('tlsClientError', (error, socket) => {
       const isBadCertificate = isCertificateError(error) || isUnauthorized(socket);
       // A port check, such as that of `doctor`, closes the connection at once.
-      const isClosed = 'code' in error && error.code === 'ECONNRESET';
+      const isClosed = errorCodeOf(error) === 'ECONNRESET';
       this.#options.onRefusal(isBadCertificate ? 'bad-certificate' : isClosed ? 'closed' : 'not-a-peer');
       socket.destroy();
     });
@@ -224,7 +225,7 @@ function isUnauthorized({ authorizationError }: TLSSocket): boolean {
 
 /** Recognizes the error codes of Node and the TLS alerts about certificates. */
 function isCertificateError(error: Error): boolean {
-  const code = 'code' in error ? String(error.code) : '';
+  const code = errorCodeOf(error) ?? '';
   return /CERT|UNABLE_TO|SELF_SIGNED|UNKNOWN_CA|INVALID_CA|VERIFY/.test(code);
 }
 
