@@ -77,6 +77,10 @@ export class ChunkStore {
     return this.#held.get(address) !== undefined;
   }
 
+  hasFreeSpace(): Promise<boolean> {
+    return this.#options.hasFreeSpace();
+  }
+
   /** In order, from the first one above `after`. The store may change meanwhile. */
   *addresses(after = ''): Generator<ChunkAddress, void, undefined> {
     for (let last: string | undefined = after; last !== undefined; ) {
@@ -96,7 +100,7 @@ export class ChunkStore {
     }
     return this.#change(address, async () => {
       if (this.has(address)) return;
-      if (!(await this.#options.hasFreeSpace())) throw new CodedError('LOW_SPACE');
+      if (!(await this.hasFreeSpace())) throw new CodedError('LOW_SPACE');
       await this.#write(address, content).catch((error: unknown) => {
         if (errorCodeOf(error) !== 'ENOENT') throw error;
         // Another program has deleted the directory.

@@ -1,17 +1,19 @@
 /**
  * Removes chunks that no message or upload refers to.
  *
- * Invariant: a removal requires a state that has caught up with the log, and that all its current roots were read. A chunk counts as held only
- * after its root was applied here (`ClusterHoldings.requireRoot`), so no chunk that counts is removed.
+ * Invariant: a removal requires a state that has caught up with the log, and that the manifests of all its messages were read. A chunk of an
+ * upload counts as held only where its lease is applied and its manifest is stored (`ClusterHoldings.holdings`). Such a manifest is read before
+ * each removal, so no chunk that counts is removed.
  */
 
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { inSlices } from '../base/slices.ts';
-import type { ChunkAddress } from '../protocol/manifest.ts';
 import type { ChunkStore } from './chunk-store.ts';
 import type { Inventory } from './inventory.ts';
 import type { FilePeers, FileRoots } from './ports.ts';
+import { ProtectedChunks } from './protected-chunks.ts';
+import type { ChunkReader } from './reader.ts';
 
 export const collectEveryMs = 10 * 60_000;
 
@@ -19,6 +21,7 @@ export interface CollectorOptions {
   readonly store: ChunkStore;
   readonly roots: FileRoots;
   readonly inventory: Inventory;
+  readonly reader: ChunkReader;
   readonly peers: Pick<FilePeers, 'barrier'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -67,35 +70,36 @@ export class Collector {
   }
 
   async #removeUnused(): Promise<void> {
-    const { store, roots, inventory, clock } = this.#options;
+    const { store, roots, inventory, reader, clock } = this.#options;
+    const kept = new ProtectedChunks(store, reader);
     const atStart = roots.additions;
     let seen = -1;
-    let leased: ReadonlySet<ChunkAddress> | null = null;
     for await (const slice of inSlices(store.addresses(), clock)) {
       for (const address of slice.filter((each) => !inventory.needs(each))) {
-        while (seen !== roots.additions) {
+        while (seen !== roots.additions || kept.isOutdated) {
           seen = roots.additions;
           if (roots.addedSince(atStart) === null || !(await inventory.catchUp())) return;
-          leased = await this.#leasedChunks();
+          if (!(await this.#protect(kept))) return;
         }
-        // If a manifest is missing, its chunks are unknown. Nothing may be awaited from here to the removal.
-        if (leased === null || !inventory.isComplete || this.#holds > 0) return;
-        if (leased.has(address) || inventory.needs(address)) continue;
+        // Nothing may be awaited from here to the removal.
+        if (kept.has(address) || inventory.needs(address)) continue;
+        if (!inventory.isCompleteWith(kept.manifests) || this.#holds > 0) return;
         await store.remove(address);
         this.#collected += 1;
       }
     }
   }
 
-  /** With their manifests; null if one of those is missing. */
-  async #leasedChunks(): Promise<ReadonlySet<ChunkAddress> | null> {
-    const { roots, inventory } = this.#options;
-    const leased = new Set(roots.leased());
-    for (const manifest of [...leased]) {
-      const chunks = await inventory.chunksOf(manifest);
-      if (chunks === null) return null;
-      for (const chunk of chunks) leased.add(chunk);
+  /** False if the chunks of a sent file are unknown. An upload without a manifest is ignored: full disks refuse it after its lease. */
+  async #protect(kept: ProtectedChunks): Promise<boolean> {
+    const { roots, inventory, logger } = this.#options;
+    for (const manifest of [...inventory.uncounted]) {
+      if (await kept.add(manifest)) continue;
+      logger.warn({ manifest }, 'no chunks are removed while the manifest of a file is on no reachable node');
+      return false;
     }
-    return leased;
+    for (const manifest of [...roots.leased()]) await kept.add(manifest);
+    await kept.addArrived();
+    return true;
   }
 }

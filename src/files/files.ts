@@ -85,19 +85,20 @@ export class Files {
     this.#self = peers.self;
     this.#store = store;
     this.#requests = requests;
-    this.holdings = new ClusterHoldings({ store, roots, peers, requests, clock, logger });
     const onFetched = (count: number): void => {
       this.#fetched += count;
     };
-    this.reader = new ChunkReader({ store, peers, requests, onFetched });
+    const reader = new ChunkReader({ store, peers, requests, onFetched });
+    this.reader = reader;
+    this.holdings = new ClusterHoldings({ store, roots, reader, peers, requests, clock, logger });
     const inventory = new Inventory({ store, roots, clock, onBacklog: () => this.#rounds.inventory.wake() });
-    this.#sync = new Sync({ store, inventory, peers, reader: this.reader, clock, logger });
+    this.#sync = new Sync({ store, inventory, peers, reader, clock, logger });
     this.#handler = new RequestHandler({
       store,
       holdings: this.holdings,
       completeness: () => this.#sync.completeness(),
     });
-    this.#collector = new Collector({ store, roots, inventory, peers, clock, logger });
+    this.#collector = new Collector({ store, roots, inventory, reader, peers, clock, logger });
     const bytesPerSecond = options.scrubBytesPerSecond ?? defaultSettings.files.scrubBytesPerSecond;
     this.#scrubber = new Scrubber({ store, random, bytesPerSecond });
     this.#readiness = new Readiness(clock, (node) => this.missingAt(node));

@@ -2,14 +2,22 @@ import type { Clock, Timer } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
 import { type ChunkAddress, decodeManifest, type Manifest } from '../protocol/manifest.ts';
-import { type ChunkRequest, decodeHoldings, decodeStored, type Holdings } from './chunk-requests.ts';
+import {
+  type ChunkRequest,
+  decodeHoldings,
+  decodeStored,
+  type Holdings,
+  type Stored,
+} from './chunk-requests.ts';
 import type { ChunkStore } from './chunk-store.ts';
 import type { PeerRequests } from './peer-requests.ts';
 import type { FileMember, FilePeers, FileRoots } from './ports.ts';
+import type { ChunkReader } from './reader.ts';
 
 export interface HoldingsOptions {
   readonly store: ChunkStore;
   readonly roots: FileRoots;
+  readonly reader: Pick<ChunkReader, 'find'>;
   readonly peers: FilePeers;
   readonly requests: PeerRequests;
   readonly clock: Clock;
@@ -38,15 +46,15 @@ export class ClusterHoldings {
     if (!roots.has(manifest)) throw new CodedError('UNKNOWN_UPLOAD');
   }
 
-  /** Durable here and on a majority of voters once resolved. Rejects with UNAVAILABLE, or with LOW_SPACE if too many disks are full. */
+  /** Durable on a majority of voters once resolved. Rejects with UNAVAILABLE, or with LOW_SPACE if too many disks are full. */
   async put(manifest: ChunkAddress, address: ChunkAddress, content: Uint8Array): Promise<void> {
-    const { store, requests } = this.#options;
+    const { requests } = this.#options;
     await this.requireRoot(manifest);
     const request: ChunkRequest = { kind: 'put', manifest, address, content };
     // Store it here first, which also verifies the address.
-    await store.put(address, content).catch((error: unknown) => this.#refuse(error));
-    let isLowOnSpace = false;
-    const isHeld = await this.#succeedsOnMajority(async (node) => {
+    const own = await this.#storeHere(address, content);
+    let isLowOnSpace = own === 'no-room';
+    const isHeld = await this.#succeedsOnMajority(own === 'stored', async (node) => {
       const stored = decodeStored(await requests.askOne(node, request));
       if (stored === 'no-room') isLowOnSpace = true;
       return stored === 'stored';
@@ -56,17 +64,24 @@ export class ClusterHoldings {
     throw new CodedError('UNAVAILABLE', 'Too few nodes could keep the chunk, try again.');
   }
 
-  /** After a failure of this disk, the client tries another node. */
-  #refuse(error: unknown): never {
-    if (error instanceof CodedError) throw error;
-    this.#options.logger.error({ cause: String(error) }, 'a chunk of a file could not be written');
-    throw new CodedError('UNAVAILABLE', 'This node could not keep the chunk, try another.', { cause: error });
+  /** If this disk is full or fails, the other nodes may still be a majority. */
+  async #storeHere(address: ChunkAddress, content: Uint8Array): Promise<Stored> {
+    try {
+      await this.#options.store.put(address, content);
+      return 'stored';
+    } catch (error) {
+      if (error instanceof CodedError && error.code === 'LOW_SPACE') return 'no-room';
+      if (error instanceof CodedError) throw error;
+      this.#options.logger.error({ cause: String(error) }, 'a chunk of a file could not be written');
+      return 'failed';
+    }
   }
 
   /** Which chunks a majority of voters holds; null if no majority holds the manifest. */
   async holdings(address: ChunkAddress): Promise<{ manifest: Manifest; held: readonly boolean[] } | null> {
     await this.requireRoot(address);
-    const manifest = await this.manifest(address);
+    const content = await this.#options.reader.find(address);
+    const manifest = content && decodeManifest(content);
     if (manifest === null) return null;
     const held = this.#heldIn(await this.#requestHoldings(address, manifest), manifest);
     return held === null ? null : { manifest, held };
@@ -91,8 +106,8 @@ export class ClusterHoldings {
   }
 
   async #requestHoldings(address: ChunkAddress, manifest: Manifest): Promise<ReadonlyMap<number, Holdings>> {
-    const { peers, requests } = this.#options;
-    const answers = new Map<number, Holdings>([[peers.self, this.own(manifest)]]);
+    const { store, peers, requests } = this.#options;
+    const answers = new Map<number, Holdings>([[peers.self, store.has(address) ? this.own(manifest) : null]]);
     const asked = this.#quorum().voters.filter(({ id, reachable }) => id !== peers.self && reachable);
     await this.#enough(
       asked.map(async ({ id }) => {
@@ -123,11 +138,14 @@ export class ClusterHoldings {
     });
   }
 
-  /** Resolves with true once a majority, including this node, returned true. */
-  #succeedsOnMajority(attempt: (node: number) => Promise<boolean>): Promise<boolean> {
+  /** Resolves with true once a majority has succeeded. */
+  #succeedsOnMajority(
+    hasSucceededHere: boolean,
+    attempt: (node: number) => Promise<boolean>,
+  ): Promise<boolean> {
     const { self } = this.#options.peers;
     const { voters, needed } = this.#quorum();
-    let yes = voters.some(({ id }) => id === self) ? 1 : 0;
+    let yes = hasSucceededHere && voters.some(({ id }) => id === self) ? 1 : 0;
     const others = voters.filter(({ id }) => id !== self);
     return new Promise((resolve) => {
       let open = others.length;

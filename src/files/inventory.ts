@@ -45,10 +45,12 @@ export class Inventory {
     return this.#uncounted;
   }
 
-  /** Whether every manifest that a message refers to now is counted. */
-  get isComplete(): boolean {
+  /** Whether every manifest that a message refers to now is counted, or is one of `others`. */
+  isCompleteWith(others: ReadonlySet<ChunkAddress>): boolean {
     const { known, additions } = this.#options.roots;
-    return known && additions === this.#additions && this.#backlog.length + this.#uncounted.size === 0;
+    if (!known || additions !== this.#additions || this.#backlog.length > 0) return false;
+    for (const manifest of this.#uncounted) if (!others.has(manifest)) return false;
+    return true;
   }
 
   /** Covers the counted manifests only. */
@@ -106,7 +108,7 @@ export class Inventory {
   async examine(manifests: readonly ChunkAddress[]): Promise<readonly ChunkAddress[]> {
     const lacking = new Set<ChunkAddress>();
     for (const manifest of manifests) {
-      const chunks = this.#isDue(manifest) ? await this.chunksOf(manifest) : null;
+      const chunks = this.#isDue(manifest) ? await this.#chunksOf(manifest) : null;
       // Again: another caller may have counted it meanwhile.
       if (!this.#isDue(manifest)) this.#uncounted.delete(manifest);
       else if (chunks !== null) for (const chunk of this.#count(manifest, chunks)) lacking.add(chunk);
@@ -121,7 +123,7 @@ export class Inventory {
       roots.known && !roots.isReferenced(manifest) && this.#counted.has(manifest);
     for await (const slice of inSlices(this.#counted, clock)) {
       for (const manifest of slice.filter(isObsolete)) {
-        const chunks = await this.chunksOf(manifest);
+        const chunks = await this.#chunksOf(manifest);
         if (!isObsolete(manifest)) continue;
         if (chunks === null) return this.#countAnew();
         this.#counted.delete(manifest);
@@ -131,7 +133,7 @@ export class Inventory {
   }
 
   /** Null if the manifest is not stored here. */
-  async chunksOf(manifest: ChunkAddress): Promise<readonly ChunkAddress[] | null> {
+  async #chunksOf(manifest: ChunkAddress): Promise<readonly ChunkAddress[] | null> {
     const content = await this.#options.store.read(manifest);
     return content && (decodeManifest(content)?.chunks ?? []);
   }

@@ -2,6 +2,7 @@ import { CodedError } from '../base/errors.ts';
 import { type ChunkAddress, chunkBytes, decodeManifest, type Manifest } from '../protocol/manifest.ts';
 import { decodeCopy, maxChunksPerRequest } from './chunk-requests.ts';
 import type { ChunkStore } from './chunk-store.ts';
+import { addressOf } from './digest.ts';
 import type { PeerRequests } from './peer-requests.ts';
 import type { FilePeers } from './ports.ts';
 
@@ -35,11 +36,19 @@ export class ChunkReader {
 
   /** Returns verified content. Rejects with UNAVAILABLE if no reachable node has it. */
   async read(address: ChunkAddress): Promise<Uint8Array> {
-    const content = (await this.#options.store.read(address)) ?? (await this.#fetchOnce(address));
+    const content = await this.find(address);
     if (content === null) {
       throw new CodedError('UNAVAILABLE', 'A part of the file cannot be reached, try again.');
     }
     return content;
+  }
+
+  /** Like `read`, but null if no reachable node has it. An error of this disk is thrown only then. */
+  async find(address: ChunkAddress): Promise<Uint8Array | null> {
+    const content = await this.#options.store
+      .read(address)
+      .catch(async (error: unknown) => (await this.#fetchOnce(address)) ?? Promise.reject(error));
+    return content ?? this.#fetchOnce(address);
   }
 
   async manifest(address: ChunkAddress): Promise<Manifest> {
@@ -70,6 +79,7 @@ export class ChunkReader {
   async fetch(addresses: readonly ChunkAddress[]): Promise<Fetched> {
     const { store, peers } = this.#options;
     let missing = addresses.filter((address) => !store.has(address));
+    if (!(await store.hasFreeSpace())) return { missing, askedAll: false };
     const sources = this.#sources(addresses[0] ?? '');
     const voters = peers
       .members()
@@ -89,11 +99,8 @@ export class ChunkReader {
   /** Returns false if a request failed. */
   async #fetchAllFrom(node: number, addresses: readonly ChunkAddress[]): Promise<boolean> {
     for (let at = 0; at < addresses.length; at += maxChunksPerRequest) {
-      const answered = await this.#fetchFrom(node, addresses.slice(at, at + maxChunksPerRequest)).then(
-        () => true,
-        () => false,
-      );
-      if (!answered) return false;
+      const part = addresses.slice(at, at + maxChunksPerRequest);
+      if (!(await this.#request(node, part, (address, copy) => this.#keep(address, copy)))) return false;
     }
     return true;
   }
@@ -118,24 +125,38 @@ export class ChunkReader {
 
   async #fetchOne(address: ChunkAddress): Promise<Uint8Array | null> {
     for (const node of this.#sources(address)) {
-      // Another node may have it.
-      await this.#fetchFrom(node, [address]).catch(() => undefined);
-      const content = await this.#options.store.read(address);
-      if (content !== null) return content;
+      const copies: Uint8Array[] = [];
+      await this.#request(node, [address], (_, copy) => void copies.push(new Uint8Array(copy)));
+      const [content] = copies;
+      if (content === undefined || addressOf(content) !== address) continue;
+      // The caller gets it even if this disk is full or fails.
+      await this.#keep(address, content).catch(() => undefined);
+      return content;
     }
     return null;
   }
 
-  async #fetchFrom(node: number, addresses: readonly ChunkAddress[]): Promise<void> {
-    const { store, requests, onFetched } = this.#options;
+  /** Calls `onCopy` for each of the chunks that the node has. Returns false if the request or `onCopy` fails. */
+  #request(
+    node: number,
+    addresses: readonly ChunkAddress[],
+    onCopy: (address: ChunkAddress, copy: Uint8Array) => void | Promise<void>,
+  ): Promise<boolean> {
     let index = 0;
-    await requests.request(node, { kind: 'get', addresses }, addresses.length, async (frame) => {
+    const onFrame = async (frame: Uint8Array): Promise<void> => {
       const address = addresses[index++];
       const copy = decodeCopy(frame);
-      if (address === undefined || copy === null) return;
-      await store.put(address, copy);
-      onFetched(1);
-    });
+      if (address !== undefined && copy !== null) await onCopy(address, copy);
+    };
+    return this.#options.requests.request(node, { kind: 'get', addresses }, addresses.length, onFrame).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  async #keep(address: ChunkAddress, content: Uint8Array): Promise<void> {
+    await this.#options.store.put(address, content);
+    this.#options.onFetched(1);
   }
 
   /** All reachable nodes. The address determines the first one, which spreads the load. */

@@ -1,5 +1,6 @@
 import t from 'tap';
 import { collectEveryMs } from '../../src/files/collector.ts';
+import { addressOf } from '../../src/files/digest.ts';
 import { chunkBytes } from '../../src/protocol/manifest.ts';
 import { download, FileCluster, fileOf, makeFile } from './support/file-cluster.ts';
 
@@ -104,16 +105,30 @@ t.test('files: the chunks of a sent file are kept while its manifest is missing'
   cluster.stopAll();
 });
 
-t.test('files: nothing is collected while the manifest of a current upload is missing', async (t) => {
-  const cluster = await FileCluster.of(1);
-  const { files, roots } = cluster.node(1);
-  roots.lease(file.address);
+t.test('files: the chunks of an upload are kept if only other nodes have its manifest', async (t) => {
+  const cluster = await FileCluster.of(3);
+  const node = cluster.node(3);
+  cluster.roots.lease(file.address);
+  node.up = false;
   await cluster.upload(1, file);
-  roots.leases.delete(file.address);
-  roots.lease(makeFile(5, 9).address);
+  node.up = true;
+  const first = file.content.slice(0, chunkBytes);
+  await node.files.holdings.put(file.address, addressOf(first), first);
+  await node.files.collect();
+  t.equal(node.files.status().collected, 0);
+});
+
+t.test('files: a manifest that arrives during a collection protects the chunks that are left', async (t) => {
+  const cluster = await FileCluster.of(1);
+  const { files, roots, disk } = cluster.node(1);
+  roots.lease(file.address);
+  for (const chunk of file.chunks) await files.holdings.put(file.address, addressOf(chunk), chunk);
+  t.equal(await files.holdings.holdings(file.address), null, 'nothing counts as held without it');
+  disk.before = async ({ kind }) => {
+    if (kind === 'remove') await files.holdings.put(file.address, file.address, file.encoded);
+  };
   await files.collect();
-  t.equal(files.status().chunks, 4);
-  cluster.stopAll();
+  t.match(files.status(), { collected: 1, chunks: 3 });
 });
 
 t.test(

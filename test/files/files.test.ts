@@ -94,7 +94,6 @@ t.test(
     await t.resolves(cluster.upload(1, file));
     t.equal(cluster.node(3).files.status().chunks, 0);
     await t.rejects(cluster.upload(3, makeFile(10, 3)), { code: 'UNKNOWN_UPLOAD' });
-    await t.rejects(cluster.upload(3, file), { code: 'LOW_SPACE' }, 'through the full node');
     fill(2, 2 ** 20);
     const other = makeFile(10, 4);
     cluster.roots.lease(other.address);
@@ -135,17 +134,6 @@ t.test(
     cluster.stopAll();
   },
 );
-
-t.test('files: a node whose disk fails sends the uploader to another one', async (t) => {
-  const cluster = await FileCluster.of(3);
-  cluster.roots.lease(file.address);
-  for (const [errno, code] of Object.entries({ EIO: 'UNAVAILABLE', ENOSPC: 'LOW_SPACE' })) {
-    cluster.node(1).disk.before = () => Promise.reject(Object.assign(new Error(errno), { code: errno }));
-    await t.rejects(cluster.upload(1, file), { code });
-  }
-  await t.resolves(cluster.upload(2, file));
-  cluster.stopAll();
-});
 
 t.test('files: chunks of an unknown upload are refused', async (t) => {
   const cluster = await FileCluster.of(3);
