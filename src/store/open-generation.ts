@@ -1,5 +1,6 @@
 import type { Clock } from '../base/clock.ts';
 import type { Disk } from '../base/disk.ts';
+import { notedDamage } from './damage-note.ts';
 import { type Database, type OpenLevel, openDatabase, openLevelOnDisk, readError } from './database.ts';
 import { Generation } from './generation.ts';
 import { type Pointer, stateDirectory, writePointer } from './pointer.ts';
@@ -21,6 +22,8 @@ export interface StateOptions {
 
 /** Opens and verifies the directory of the pointer. */
 export async function openGeneration(options: StateOptions, { number, made }: Pointer): Promise<Generation> {
+  const damage = await notedDamage(options.disk, stateDirectory(number));
+  if (damage !== null) throw damage;
   const tables = await verifySeal(options.disk, stateDirectory(number));
   const database = await openDirectory(options, number, !made);
   try {

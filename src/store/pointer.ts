@@ -55,14 +55,6 @@ export async function removeOtherStates(disk: Disk, keep: number): Promise<void>
   await disk.syncDirectory('.');
 }
 
-/**
- * Replaces a damaged state by an empty one, atomically. The old files are removed at the next start. Only for nodes
- * that rebuild their state.
- */
-export async function discardState(disk: Disk): Promise<void> {
-  await writePointer(disk, { number: await unusedNumber(disk), made: false });
-}
-
 export async function unusedNumber(disk: Disk): Promise<number> {
   return ((await stateNumbers(disk)).at(-1) ?? 0) + 1;
 }

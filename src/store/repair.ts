@@ -1,4 +1,5 @@
 import { StateDamage } from './damage.ts';
+import { notedDamage } from './damage-note.ts';
 import { openDatabase, openLevelOnDisk } from './database.ts';
 import { stateDirectory, stateNumbers } from './pointer.ts';
 import type { StateOptions } from './state.ts';
@@ -10,7 +11,7 @@ export function isReplaceable(error: unknown): error is StateDamage {
 }
 
 /**
- * Rejects with DATA_LOCKED if another process has a state open. Sealed states are skipped: no process has them open,
+ * Rejects with DATA_LOCKED if another process has a state open. States with a seal or a note of damage are skipped: no process writes them,
  * and opening damaged files could make `level` abort this process.
  */
 export async function checkUnlocked({
@@ -20,7 +21,7 @@ export async function checkUnlocked({
 }: StateOptions): Promise<void> {
   for (const number of await stateNumbers(disk)) {
     const directory = stateDirectory(number);
-    if (await isSealed(disk, directory)) continue;
+    if ((await isSealed(disk, directory)) || (await notedDamage(disk, directory)) !== null) continue;
     try {
       const database = await openDatabase(openLevel, `${root}/${directory}`, false);
       await database.close();

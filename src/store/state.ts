@@ -6,6 +6,7 @@ import { CodedError } from '../base/errors.ts';
 import { MIB } from '../base/limits.ts';
 import { beginBatch, digestText, makeBatch } from './batch.ts';
 import { StateDamage } from './damage.ts';
+import { noteDamage } from './damage-note.ts';
 import { type Database, isCorruption, readError, writeBatch } from './database.ts';
 import { exportFrom } from './export.ts';
 import { Generation } from './generation.ts';
@@ -13,7 +14,6 @@ import { Install } from './install.ts';
 import { createGeneration, openDirectory, openGeneration, type StateOptions } from './open-generation.ts';
 import { PendingBatch } from './pending.ts';
 import {
-  discardState,
   keepOnly,
   type Pointer,
   readPointer,
@@ -267,10 +267,11 @@ class LevelState implements StateStore {
     }
   }
 
-  /** Also discards a corrupt state, which would fail again at every start. The next start begins with an empty one. */
+  /** A corrupt state would fail again after every start, so the next one must treat it as damaged. */
   async #failWrite(error: unknown): Promise<void> {
     try {
-      if (isCorruption(error) || error instanceof StateDamage) await discardState(this.#disk);
+      if (isCorruption(error) || error instanceof StateDamage)
+        await noteDamage(this.#disk, stateDirectory(this.#generation.number), String(error));
     } catch {
       // The error of the write is reported; the next start finds the damage again.
     }
@@ -315,7 +316,7 @@ class LevelState implements StateStore {
   async #replace(next: Generation): Promise<void> {
     const mark = next.head?.mark ?? null;
     assert(mark !== null, 'an installed copy has a mark');
-    // Otherwise damage that the sweeper finds in the old state could discard the new one.
+    // Otherwise damage that the sweeper finds in the old state could mark the new one as damaged.
     await this.#generation.sweeper.stop();
     await this.flush();
     await this.#disk.syncDirectory('.');

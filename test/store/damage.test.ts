@@ -4,7 +4,7 @@ import { crc32c } from '../../src/base/crc.ts';
 import { seededRandom } from '../../src/base/prng.ts';
 import { StateDamage } from '../../src/store/damage.ts';
 import { type Database, openLevelOnDisk } from '../../src/store/database.ts';
-import { discardState } from '../../src/store/pointer.ts';
+import { writePointer } from '../../src/store/pointer.ts';
 import { checkUnlocked } from '../../src/store/repair.ts';
 import { openState } from '../../src/store/state.ts';
 import type { StateStore } from '../../src/store/state-store.ts';
@@ -188,12 +188,12 @@ function conformance(kind: BackendKind): void {
     await store.close();
   });
 
-  t.test(title('an empty state durably replaces a discarded one'), async (t) => {
+  t.test(title('an empty state durably replaces one that the released version has discarded'), async (t) => {
     const backend = kind.make(t);
     await closedState(backend);
     await tampered(backend, (raw) => raw.del('r!row3'));
     await t.rejects(backend.open(), StateDamage);
-    await discardState(backend.disk);
+    await writePointer(backend.disk, { number: 2, made: false });
     let store: StateStore = await backend.open();
     t.equal(store.mark, null);
     store.stage(mark(1), changes({ a: 'anew' }));
@@ -261,9 +261,12 @@ t.test('state damage: invalid snapshot frames are rejected, also one that announ
 });
 
 t.test(
-  'state damage: a state whose writes fail with corruption is replaced by an empty one at the next start',
+  'state damage: a state whose writes fail with corruption is refused from then on, and keeps its content',
   async (t) => {
     const backend = levelOnDisk.make(t);
+    const before = await backend.open();
+    before.stage(mark(1), changes({ a: '1' }));
+    await before.close();
     backend.onOpen = (database) => {
       const batch = database.batch.bind(database) as () => ReturnType<typeof database.batch>;
       database.batch = (() => {
@@ -275,17 +278,15 @@ t.test(
       }) as typeof database.batch;
     };
     const store = await backend.open();
-    store.stage(mark(1), changes({ a: '1' }));
+    store.stage(mark(2), changes({ a: '2' }));
     await t.rejects(store.flush(), { code: 'DISK_FAILED', message: /bad block type/ });
     await t.rejects(store.close(), { code: 'DISK_FAILED' });
     backend.onOpen = () => undefined;
+    await t.rejects(backend.open(), { kind: 'database', message: /^state-1\/DAMAGED .*bad block type/ });
+    await backend.disk.remove('state-1/DAMAGED');
     const again = await backend.open();
-    t.equal(again.mark, null, 'the new state is empty');
+    t.strictSame(await rowsOf(again), ['a=1']);
     await again.close();
-    t.strictSame(
-      (await backend.disk.list('.')).filter((name) => /^state/.test(name)),
-      ['state-2'],
-    );
   },
 );
 

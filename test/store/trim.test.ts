@@ -192,9 +192,11 @@ function conformance(kind: BackendKind): void {
       store.stage(mark(11), trim(6));
       await t.rejects(store.flush(), { code: 'DISK_FAILED' });
       await store.close().catch(() => undefined);
-      store = await backend.open();
-      t.equal(store.mark, null, 'a state that cannot be trimmed is replaced by an empty one');
-      await store.close();
+      await t.rejects(
+        backend.open(),
+        { code: 'DATA_DAMAGED' },
+        'a state that cannot be trimmed is not used again',
+      );
     },
   );
 
