@@ -3,6 +3,7 @@ import * as files from 'node:fs/promises';
 import { dirname, join, normalize } from 'node:path';
 import { assert } from '../base/assert.ts';
 import type { Disk, DiskFile, WriteMode } from '../base/disk.ts';
+import { errorCodeOf } from '../base/system-error.ts';
 
 const FILE_MODE = 0o600;
 const DIRECTORY_MODE = 0o700;
@@ -80,6 +81,10 @@ async function replaceFile(path: string, content: Uint8Array): Promise<void> {
   try {
     await handle.writeFile(content);
     await handle.sync();
+  } catch (error) {
+    // On a full disk, each attempt would leave another part of a file.
+    await files.unlink(temporary).catch(() => undefined);
+    throw error;
   } finally {
     await handle.close();
   }
@@ -88,13 +93,17 @@ async function replaceFile(path: string, content: Uint8Array): Promise<void> {
 }
 
 /** Creates a directory and syncs the parents of all new directories. */
-async function makeDirectory(path: string): Promise<void> {
-  const first = await files.mkdir(path, { recursive: true, mode: DIRECTORY_MODE });
-  if (first === undefined) return;
-  for (let parent = dirname(path); parent.length >= dirname(first).length; parent = dirname(parent)) {
-    await syncDirectory(parent);
-    if (parent === dirname(parent)) break;
+async function makeDirectory(path: string, hasParent = false): Promise<void> {
+  // Not `recursive`, which reports a full or read-only file system as ENOENT.
+  try {
+    await files.mkdir(path, DIRECTORY_MODE);
+  } catch (error) {
+    if ((await files.stat(path).catch(() => null))?.isDirectory() === true) return;
+    if (errorCodeOf(error) !== 'ENOENT' || hasParent || dirname(path) === path) throw error;
+    await makeDirectory(dirname(path));
+    return makeDirectory(path, true);
   }
+  await syncDirectory(dirname(path));
 }
 
 async function syncDirectory(path: string): Promise<void> {

@@ -123,3 +123,13 @@ t.test('full disk: a node that waits for free space stops on SIGTERM', { skip },
   await until('its alarm', patienceMs, async () => (await alarms()).length > 0);
   t.strictSame(await waiting.end('SIGTERM'), { code: 0, signal: null });
 });
+
+t.test('full disk: a failed write names its cause and leaves nothing behind', { skip }, async (t) => {
+  const path = await mkdtemp(join(root, 'tiny-'));
+  spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=64k,nr_inodes=2', 'tmpfs', path]);
+  t.teardown(() => spawnSync('umount', [path]));
+  const disk = nodeDisk(path);
+  await t.rejects(disk.replace('large', new Uint8Array(MIB)), { code: 'ENOSPC' });
+  t.strictSame(await disk.list('.'), []);
+  await t.rejects(disk.makeDirectory('one/too-many'), { code: 'ENOSPC' });
+});
