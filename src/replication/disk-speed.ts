@@ -38,11 +38,12 @@ export class DiskSpeedMonitor {
     this.#options = options;
   }
 
+  get isHanging(): boolean {
+    return this.#write !== null && this.#options.clock.monotonicMs() - this.#write.sinceMs >= HANGING_MS;
+  }
+
   alarms(): readonly string[] {
-    const waitedMs = this.#write === null ? 0 : this.#options.clock.monotonicMs() - this.#write.sinceMs;
-    return waitedMs < HANGING_MS
-      ? []
-      : [`disk: a write to the log has not ended after ${HANGING_MS / 1_000} s`];
+    return this.isHanging ? [`disk: a write to the log has not ended after ${HANGING_MS / 1_000} s`] : [];
   }
 
   tick(nowMs: number): void {

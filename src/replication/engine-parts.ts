@@ -20,6 +20,7 @@ import { Proposals } from './requests/proposals.ts';
 import { Reads } from './requests/reads.ts';
 import { Scheduler } from './scheduler.ts';
 import { StallWatch } from './stall-watch.ts';
+import { StateWriteWatch } from './state-write-watch.ts';
 import { DiskSpaceMonitor } from './storage/disk-space.ts';
 
 /** What the parts need from the engine. */
@@ -47,6 +48,7 @@ export class EngineParts<Result, Event> {
   readonly reads: Reads;
   readonly diskSpace: DiskSpaceMonitor;
   readonly diskSpeed: DiskSpeedMonitor;
+  readonly stateWrites: StateWriteWatch;
   readonly stall: StallWatch;
   readonly rebuilder: StateRebuilder;
   readonly verifier: StateVerifier;
@@ -88,6 +90,11 @@ export class EngineParts<Result, Event> {
     this.streams = new PeerStreamRouter(transport, replica);
     this.leadership = new Leadership({ node, self, clock, links, replica, onChange: host.leaderChanged });
     this.diskSpeed = new DiskSpeedMonitor({ ...options, timings, replica });
+    this.stateWrites = new StateWriteWatch({
+      ...options,
+      replica,
+      isLogHanging: () => this.diskSpeed.isHanging,
+    });
     this.stall = new StallWatch({ ...options, self, replica, onStall: host.stalled });
     this.proposals = new Proposals<Result>({
       member: self,

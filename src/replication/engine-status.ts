@@ -17,6 +17,7 @@ import type { StateRebuilder } from './repair/state-rebuilder.ts';
 import type { StateVerifier } from './repair/state-verifier.ts';
 import type { Replica } from './replica/replica.ts';
 import type { StallWatch } from './stall-watch.ts';
+import type { StateWriteWatch } from './state-write-watch.ts';
 import type { DiskSpaceMonitor } from './storage/disk-space.ts';
 
 /** The parts of an engine that its status describes. */
@@ -38,6 +39,7 @@ export interface StatusSources {
   readonly verifier: StateVerifier;
   readonly diskSpace: DiskSpaceMonitor;
   readonly diskSpeed: DiskSpeedMonitor;
+  readonly stateWrites: StateWriteWatch;
   readonly stall: StallWatch;
 }
 
@@ -66,13 +68,14 @@ export function engineStatus(sources: StatusSources): EngineStatus {
 }
 
 function alarmsOf(sources: StatusSources): readonly string[] {
-  const { admission, transport, rebuilder, verifier, diskSpace, diskSpeed, stall } = sources;
+  const { admission, transport, rebuilder, verifier, diskSpace, diskSpeed, stateWrites, stall } = sources;
   return [
     ...membershipAlarms(sources),
     ...rebuilder.alarms(),
     ...verifier.alarms(),
     ...diskSpace.alarms(),
     ...diskSpeed.alarms(),
+    ...stateWrites.alarms(),
     ...stall.alarms(),
     ...admission.alarms(),
     ...(transport.alarms?.() ?? []),

@@ -144,6 +144,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
       verifier: this.parts.verifier,
       diskSpace: this.parts.diskSpace,
       diskSpeed: this.parts.diskSpeed,
+      stateWrites: this.parts.stateWrites,
       stall: this.parts.stall,
     });
   }
@@ -227,6 +228,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     const nowMs = this.#options.clock.monotonicMs();
     this.#replica?.tick(nowMs);
     this.parts.diskSpeed.tick(nowMs);
+    this.parts.stateWrites.tick(nowMs);
     this.parts.stall.tick(nowMs);
     this.parts.reads.tick(nowMs, this.parts.stall.isStalled);
     this.parts.proposals.tick(nowMs);

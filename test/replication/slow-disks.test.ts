@@ -49,6 +49,39 @@ t.test(
   },
 );
 
+/** Holds back the writes of a node's state until the returned function is called. */
+function hangState(cluster: TestCluster, id: number): () => void {
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  for (const database of cluster.machineOf(id).databases.values()) {
+    const begin = database.batch.bind(database);
+    database.batch = (() => {
+      const batch = begin();
+      const write = batch.write.bind(batch);
+      return Object.assign(batch, { write: () => released.then(() => write()) });
+    }) as typeof database.batch;
+  }
+  return release;
+}
+
+t.test('slow disks: a leader whose state hangs hands over, and leadership does not circle', async (t) => {
+  for (const doAllHang of [false, true]) {
+    const { cluster, led, term } = await settled();
+    const releases = (doAllHang ? cluster.nodes : [led]).map(({ id }) => hangState(cluster, id));
+    await write(cluster, 9_000);
+    t.match(led.engine.status(), { role: 'leader', alarms: { length: 0 } });
+    await write(cluster, 6_000);
+    t.match(led.engine.status().alarms, [/^disk: a write of the state/]);
+    t.ok(doAllHang ? cluster.led.engine.status().term <= term + 3 : cluster.led !== led);
+    for (const release of releases) release();
+    await write(cluster, 500);
+    t.strictSame(led.engine.status().alarms, []);
+    await cluster.stopAll();
+  }
+});
+
 t.test('slow disks: nothing moves when all disks are slow or hang', async (t) => {
   const { cluster, led, term } = await settled();
   const random = seededRandom(1);
