@@ -74,6 +74,17 @@ export class FileTransfers {
     const [name, type] = [safeFileName(source.name), safeMediaType(source.type)];
     const file = { name, type, bytes: source.bytes, manifest: address };
     const calls = new NodeCalls(this.#options);
+    // An unfinished upload holds disk space, quota and one of the account's uploads for a day.
+    const cancel = (): Promise<void> =>
+      calls.callOnce({ method: 'DELETE', path: `${prefix}/uploads/${address}` });
+    const stopIfAborted = (): void => {
+      try {
+        signal?.throwIfAborted();
+      } catch (reason) {
+        void cancel();
+        throw reason;
+      }
+    };
     const upload = async (): Promise<void> => {
       const { body } = await calls.call({ method: 'POST', path: `${prefix}/uploads`, body: encoded });
       const missing = parseMissing(body, manifest);
@@ -81,7 +92,7 @@ export class FileTransfers {
       const report = (): void => callSafely(() => onProgress(done, manifest.bytes));
       report();
       for (const index of missing) {
-        signal?.throwIfAborted();
+        stopIfAborted();
         const path = `${prefix}/uploads/${address}/chunks/${index}`;
         await calls.call({ method: 'PUT', path, body: await readChunk(source, index) });
         done += chunkLength(manifest, index);
@@ -90,7 +101,8 @@ export class FileTransfers {
     };
     for (let attempt = 1; ; attempt++) {
       const refusal = await upload().then(() => null, refusalFor);
-      signal?.throwIfAborted();
+      stopIfAborted();
+      if (refusal?.code === 'LOW_SPACE') await cancel();
       const outcome = refusal ?? (await this.#options.send({ ...fields, op: 'send-file', to, ...file }));
       const isIncomplete = outcome.kind === 'rejection' && uploadRefusals.has(outcome.code);
       if (!isIncomplete || attempt >= maxAttempts) return outcome;

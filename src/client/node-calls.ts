@@ -76,6 +76,11 @@ export class NodeCalls {
     }
   }
 
+  /** A single attempt on the current node, whose outcome does not matter. */
+  async callOnce(call: Call): Promise<void> {
+    await this.#try(this.#address(), call);
+  }
+
   useNextNode(): void {
     const current = this.#current;
     if (current === null) return;

@@ -133,6 +133,22 @@ t.test('client files: an aborted upload stops at the next chunk and sends no mes
   t.strictSame(await bob.client.history('ann'), before);
 });
 
+t.test('client files: an upload that is aborted or finds no space releases its quota', async (t) => {
+  const { client, wire } = await person('carl');
+  const { content, address } = makeFile(10, 904);
+  const isLeased = async (): Promise<boolean> => {
+    const headers = { authorization: `Bearer ${client.session.id}.${client.session.secret}` };
+    const url = `http://127.0.0.1:${addresses[0]?.port}/api/v1/files/uploads/${address}`;
+    return (await fetch(url, { headers })).status !== 404;
+  };
+  const abort = new AbortController();
+  await t.rejects(client.sendFile('bob', source(content), () => abort.abort(), { signal: abort.signal }));
+  await until('the lease ends', 10_000, async () => !(await isLeased()));
+  wire.change = () => ({ status: 507, body: Buffer.from(JSON.stringify({ code: 'LOW_SPACE' })) });
+  t.match(await client.sendFile('bob', source(content)), { code: 'LOW_SPACE' });
+  t.equal(await isLeased(), false);
+});
+
 t.test('client files: a file arrives unchanged and once, although every other call fails', async (t) => {
   const { content } = makeFile(6 * chunkBytes, 22);
   let count = 0;
