@@ -53,15 +53,20 @@ async function nodeFacts(node: NodeAddress, { query, client }: FactSources): Pro
     return { id: node.id, address: text, status, reason, checkup: null, clockSkewMs: null, closedPorts: [] };
   }
   const clockSkewMs = await skewOf(node, query);
-  const checkup = client === null ? null : await checkupOf(node, client);
+  const checkup = client === null ? { checkup: null } : await checkupOf(node, client);
   const open = { closedPorts: await closedPorts(node) };
-  return { id: node.id, address: text, status, reason, checkup, clockSkewMs, ...open };
+  return { id: node.id, address: text, status, reason, ...checkup, clockSkewMs, ...open };
 }
 
-async function checkupOf(node: NodeAddress, client: OperatorClient): Promise<Checkup | null> {
+async function checkupOf(
+  node: NodeAddress,
+  client: OperatorClient,
+): Promise<Pick<NodeFacts, 'checkup' | 'diskFailure'>> {
   const only = { host: node.host, port: node.httpPort };
   const answer = await client.ask({ method: 'GET', path: '/admin/checkup', only });
-  return answer.kind === 'done' && isCheckup(answer.value) ? answer.value : null;
+  if (answer.kind === 'refused' && answer.code === 'DISK_FAILED')
+    return { checkup: null, diskFailure: answer.text };
+  return { checkup: answer.kind === 'done' && isCheckup(answer.value) ? answer.value : null };
 }
 
 /** Other versions may answer with more fields. */

@@ -13,6 +13,7 @@ export interface NodeFacts {
   /** Error code, or `answered 401`. */
   readonly reason: string | null;
   readonly checkup: Checkup | null;
+  readonly diskFailure?: string;
   /** Relative to the clock of this machine; null: unknown. */
   readonly clockSkewMs: number | null;
   /** Ports that cannot be reached from this machine. */
@@ -166,17 +167,14 @@ function nodeFindings(node: NodeFacts, facts: ClusterFacts): readonly Finding[] 
       ? [good('alarms', about, 'none')]
       : status.alarms.map((alarm) => wrong('alarms', about, alarm, 'docs/failures.md'))),
     clock(node, about),
-    ...(checkup === null
-      ? [
-          look(
-            'checkup',
-            about,
-            'no answer',
-            'It has another cluster key, an older version or a failing disk.',
-          ),
-        ]
-      : checkupFindings(checkup, about, facts)),
+    ...(checkup === null ? [noCheckupFinding(node, about)] : checkupFindings(checkup, about, facts)),
   ];
+}
+
+function noCheckupFinding({ diskFailure }: NodeFacts, about: string): Finding {
+  return diskFailure === undefined
+    ? look('checkup', about, 'no answer', 'It has another cluster key, an older version or a failing disk.')
+    : wrong('fsync', about, diskFailure, 'Check its free space and inodes (df, df -i), and its permissions.');
 }
 
 function noAnswerFinding({ address, reason }: NodeFacts, about: string): Finding {
@@ -236,7 +234,7 @@ function checkupFindings(checkup: Checkup, about: string, { nowMs }: ClusterFact
           'files',
           about,
           `${missingChunks} parts are missing`,
-          'They are copied from other nodes, which must run.',
+          'They are copied from other nodes, which must run, if this disk has room.',
         ),
     ...certificates
       .filter(({ notAfterMs, overdueMs = notAfterMs - certificateSoonMs }) => nowMs > overdueMs)

@@ -3,6 +3,7 @@
  */
 import type { FastifyInstance } from 'fastify';
 import type { Clock } from '../../base/clock.ts';
+import { codedDisk } from '../../base/coded-disk.ts';
 import type { Disk } from '../../base/disk.ts';
 import type { EngineStatus } from '../../replication/ports/engine.ts';
 import type { Expiry } from '../../tls/material.ts';
@@ -65,7 +66,7 @@ async function checkUp(options: CheckupOptions): Promise<Checkup> {
     timeMs: clock.wallMs(),
     format: format ?? null,
     disk: { ...(await disk.space()), lowBytes: figures?.freeSpace?.lowBytes ?? null },
-    syncMs: await probe(disk, clock),
+    syncMs: await probe(codedDisk(disk), clock),
     logBytes: log.bytes,
     memoryBytes: process.memoryUsage.rss(),
     missingChunks: missingChunks(),

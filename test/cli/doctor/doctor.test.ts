@@ -96,6 +96,7 @@ t.test('doctor: reports each problem with a verdict and a remedy', async (t) => 
     ['no disk space', withCheckup({ disk: { ...disk, freeBytes: 100e6 } }), ['room, node 1: wrong']],
     ['slow fsync', withCheckup({ syncMs: { median: 50, slowest: 90 } }), ['fsync, node 1: look']],
     ['very slow fsync', withCheckup({ syncMs: { median: 500, slowest: 900 } }), ['fsync, node 1: wrong']],
+    ['failed write', withNode(3, { checkup: null, diskFailure: 'ENOSPC' }), ['fsync, node 3: wrong']],
     ['missing chunks', withCheckup({ missingChunks: 3 }), ['files, node 1: look']],
     [
       'certificate expires soon',

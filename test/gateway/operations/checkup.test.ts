@@ -37,6 +37,14 @@ t.test('checkup: reports the state of a node to operators only and leaves no fil
   t.strictSame(await disk.list('.'), before);
 });
 
+t.test('checkup: names the cause if the disk takes no writes', async (t) => {
+  const { before } = disk;
+  disk.before = () => Promise.reject(new Error('EROFS: read-only file system'));
+  const answer = await client.ask({ method: 'GET', path: '/admin/checkup' });
+  disk.before = before;
+  t.match(answer, { kind: 'refused', code: 'DISK_FAILED', text: /read-only/ });
+});
+
 t.test('groups: operators list the owner, size and access of each group, in pages', async (t) => {
   const line = await LineClient.open(nodes[0]?.chatPort ?? 0);
   await line.exchange('1|ann|password');
