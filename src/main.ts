@@ -375,6 +375,8 @@ process.on('unhandledRejection', (error) => {
   console.error(error);
   process.exit(EXIT_SOFTWARE);
 });
+// Log rotation often sends this signal. Node.js would open its debugger, and with it the keys, to every user of the machine.
+process.on('SIGUSR1', () => undefined);
 // A node serves even if it cannot print that it is ready.
 process.stdout.on('error', () => undefined);
 // Nothing is left that could let `main` return.

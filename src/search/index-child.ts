@@ -44,3 +44,5 @@ process.on('message', (request: IndexRequest) => send(answer(request)));
 send({ id: null });
 // Ctrl-C signals the whole process group, but the parent needs this process until it disconnects.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
+// Keeps the debugger of Node.js closed.
+process.on('SIGUSR1', () => undefined);

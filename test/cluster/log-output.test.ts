@@ -1,4 +1,4 @@
-/** A node whose log lines cannot be written. */
+/** A node whose log lines cannot be written, or whose log is rotated. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
@@ -31,3 +31,12 @@ for (const [fault, script] of Object.entries(scripts)) {
     t.match(await cluster.end(1, 'SIGTERM'), { code: 0 });
   });
 }
+
+t.test('log output: the signal of a log rotation does not open the debugger', async (t) => {
+  const cluster = await RealCluster.start({ label: 'log-output', nodes: 1 });
+  t.teardown(() => cluster.dispose());
+  cluster.signal(1, 'SIGUSR1');
+  await cluster.ready(1);
+  t.match(await cluster.end(1, 'SIGTERM'), { code: 0 });
+  t.notMatch(cluster.report(1), /debugger|inspector/i);
+});

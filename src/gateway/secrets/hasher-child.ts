@@ -36,3 +36,5 @@ process.on('message', (request: HashRequest) => {
 send({ id: null });
 // Ctrl-C signals the whole process group, but the parent needs this process until it disconnects.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
+// Keeps the debugger of Node.js closed.
+process.on('SIGUSR1', () => undefined);
