@@ -161,10 +161,12 @@ export class Gateway {
 
   /** With the alarms of the gateway. */
   #status(): EngineStatus {
-    const { engine, security } = this.#options;
+    const { engine, security, search } = this.#options;
     const status = engine.status();
     const alarms = [
       ...(security?.alarms() ?? []),
+      ...(search?.alarms() ?? []),
+      ...(this.#hasher.alarms?.() ?? []),
       ...this.#lines.alarms(),
       ...this.#bots.alarms(),
       ...this.#descriptors.alarms(),

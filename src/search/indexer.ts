@@ -34,6 +34,8 @@ const startDelayMs = 120_000;
 /** Retry delay, doubled after each failure up to the maximum. */
 const retryMs = 1_000;
 const maxRetryMs = 60_000;
+/** Longer than a restart of the index's process takes. */
+const failingMs = 15_000;
 
 interface Waiter {
   readonly progressById: ReadonlyMap<ConversationId, IndexProgress>;
@@ -59,6 +61,7 @@ export class Indexer {
   #timer: Timer | null = null;
   #running: Promise<void> | null = null;
   #failures = 0;
+  #failed: { readonly firstMs: number; readonly lastMs: number } | null = null;
   #awaitsFirstMessage = false;
   #wasFull = false;
   #arrived = 0;
@@ -89,6 +92,11 @@ export class Indexer {
   /** Number of messages and amendments that are missing in the index; null while unknown. */
   get missing(): number | null {
     return this.#progressById === null ? null : this.#behind.total;
+  }
+
+  /** Not for lack of disk space, which has its own alarm. */
+  get isFailing(): boolean {
+    return this.#failed !== null && this.#failed.lastMs - this.#failed.firstMs >= failingMs;
   }
 
   applied(events: readonly ChatEvent[]): void {
@@ -196,11 +204,16 @@ export class Indexer {
         hasWritten = true;
       }
       this.#failures = 0;
+      this.#failed = null;
       this.#arrived = 0;
       this.#countedMs = this.#options.clock.monotonicMs();
     } catch (error) {
       this.reset();
       this.#failures += 1;
+      const lastMs = this.#options.clock.monotonicMs();
+      this.#failed = this.#options.hasFreeSpace()
+        ? { firstMs: this.#failed?.firstMs ?? lastMs, lastMs }
+        : null;
       const cause = error instanceof Error ? error.message : String(error);
       this.#options.logger.warn({ cause }, 'the search index falls behind');
     }

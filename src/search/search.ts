@@ -73,6 +73,10 @@ export class Search {
     return this.#running > 0;
   }
 
+  alarms(): readonly string[] {
+    return this.#indexer.isFailing ? ['search: the index of this node cannot be updated; see its log'] : [];
+  }
+
   applied(events: readonly ChatEvent[]): void {
     this.#indexer.applied(events);
   }

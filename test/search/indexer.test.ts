@@ -169,9 +169,12 @@ t.test(
       const wait = indexer.covers([direct], 2_000);
       await clock.advance(2_500);
       t.equal(await wait, false);
+      t.notOk(indexer.isFailing, 'a short fault raises no alarm');
+      await clock.advance(30_000);
+      t.equal(indexer.isFailing, index.isBroken);
       index.isBroken = false;
       hasSpace = true;
-      await advanceUntil(clock, () => indexer.missing === 0);
+      await advanceUntil(clock, () => indexer.missing === 0 && !indexer.isFailing);
     }
     t.equal((await index.find(question('bad times', annScopes))).length, 2);
     await indexer.stop();

@@ -11,7 +11,7 @@ import type { Search } from '../../search/search.ts';
 import { readWords } from '../../search/words.ts';
 import type { HistoryReader } from './history.ts';
 
-export type SearchPort = Pick<Search, 'find' | 'missing' | 'applied' | 'reset'>;
+export type SearchPort = Pick<Search, 'find' | 'missing' | 'alarms' | 'applied' | 'reset'>;
 
 type Found = Extract<Success, { op: 'find' }>;
 

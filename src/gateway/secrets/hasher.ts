@@ -11,7 +11,10 @@ import { limits } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { HashReply, HashRequest } from './hasher-messages.ts';
 
-/** Rejects with `CodedError` BUSY when the queue is full, or when waiting or hashing takes more than `limits.operationMs`. */
+/**
+ * Rejects with `CodedError` BUSY when the queue is full, or when waiting or hashing takes more than `limits.operationMs`. Rejects with
+ * UNAVAILABLE while this node cannot hash at all, so that clients ask another one.
+ */
 export interface Hasher {
   /** Returns argon2id in PHC format. The password must be normalised and bounded. */
   hash(password: string): Promise<string>;
@@ -19,6 +22,7 @@ export interface Hasher {
   verify(hash: string | null, password: string): Promise<boolean>;
   /** Requests waiting or running. */
   readonly load: number;
+  alarms?(): readonly string[];
   stop(): Promise<void>;
 }
 
@@ -37,6 +41,10 @@ const maxAttempts = 2;
 const idleMs = 60_000;
 /** Delay before replacing a child that died without a single reply: the next one may die too. */
 const respawnMs = 1_000;
+/** After this many children in a row that gave no reply, requests no longer wait for the next one. */
+const maxFailedChildren = 2;
+/** How often a broken hasher tries another child. */
+const probeMs = 10_000;
 
 export class ChildHasher implements Hasher {
   readonly #clock: Clock;
@@ -45,6 +53,7 @@ export class ChildHasher implements Hasher {
   readonly #running = new Map<number, Job>();
   #child: ChildProcess | null = null;
   #answered = false;
+  #failedChildren = 0;
   #respawn: Timer | null = null;
   #idle: Timer | null = null;
   #nextId = 1;
@@ -62,6 +71,16 @@ export class ChildHasher implements Hasher {
   /** Null while no child runs. */
   get pid(): number | null {
     return this.#child?.pid ?? null;
+  }
+
+  get #isBroken(): boolean {
+    return this.#failedChildren >= maxFailedChildren;
+  }
+
+  alarms(): readonly string[] {
+    return this.#isBroken
+      ? ['passwords: the hashing process fails, so this node checks no passwords; see its log']
+      : [];
   }
 
   async hash(password: string): Promise<string> {
@@ -86,6 +105,10 @@ export class ChildHasher implements Hasher {
   }
 
   #ask(request: Request): Promise<string | boolean> {
+    return this.#isBroken ? Promise.reject(unavailable()) : this.#enqueue(request);
+  }
+
+  #enqueue(request: Request): Promise<string | boolean> {
     return new Promise((resolve, reject) => {
       if (this.#stopped || this.#waiting.length >= limits.hashQueue) {
         reject(new CodedError('BUSY'));
@@ -119,6 +142,7 @@ export class ChildHasher implements Hasher {
 
   #answer(answer: Exclude<HashReply, { id: null }>): void {
     this.#answered = true;
+    this.#failedChildren = 0;
     const job = this.#running.get(answer.id);
     this.#running.delete(answer.id);
     if (job !== undefined) {
@@ -144,7 +168,7 @@ export class ChildHasher implements Hasher {
 
   #refuse(job: Job): void {
     job.deadline.cancel();
-    job.reject(new CodedError('BUSY'));
+    job.reject(this.#isBroken ? unavailable() : new CodedError('BUSY'));
   }
 
   #retire(): void {
@@ -185,9 +209,17 @@ export class ChildHasher implements Hasher {
   }
 
   #spawnLater(): void {
-    this.#respawn = this.#clock.after(this.#answered ? 0 : respawnMs, () => {
+    if (!this.#answered) this.#failedChildren += 1;
+    if (this.#isBroken) for (const job of this.#waiting.splice(0)) this.#refuse(job);
+    const delayMs = this.#isBroken ? probeMs : respawnMs;
+    this.#respawn = this.#clock.after(this.#answered ? 0 : delayMs, () => {
       this.#respawn = null;
-      if (!this.#stopped && this.#waiting.length > 0) this.#spawn();
+      if (this.#isBroken) this.#enqueue({ kind: 'verify', hash: null, password: '' }).catch(() => undefined);
+      else if (!this.#stopped && this.#waiting.length > 0) this.#spawn();
     });
   }
+}
+
+function unavailable(): CodedError {
+  return new CodedError('UNAVAILABLE', 'This node cannot check passwords now, try another.');
 }

@@ -104,3 +104,17 @@ t.test('hasher: tries again when no process could be started', async (t) => {
     t.match(await hash, /^\$argon2id\$/);
   }
 });
+
+t.test('hasher: sends clients to another node while no child works, and recovers by itself', async (t) => {
+  const clock = new VirtualClock();
+  const own = new ChildHasher(clock, silentLogger);
+  t.teardown(() => own.stop());
+  await withExecPath(`${process.execPath}-missing`, async () => {
+    await Promise.all([t.rejects(own.hash('pw'), { code: 'UNAVAILABLE' }), clock.advance(30_000)]);
+    await t.rejects(own.verify(null, 'pw'), { code: 'UNAVAILABLE' }, 'without waiting');
+  });
+  t.match(own.alarms(), [/^passwords: /]);
+  await clock.advance(1_000);
+  await until('the alarm ends', 30_000, () => own.alarms().length === 0);
+  t.match(await own.hash('pw'), /^\$argon2id\$/);
+});
