@@ -102,7 +102,8 @@ export class ProxyHeaders {
       accept(client);
     };
     const parse = (): void => {
-      const chunk: unknown = socket.read();
+      // Without a size, Node.js 26 returns only the first of the buffered chunks.
+      const chunk: unknown = socket.read(socket.readableLength);
       if (!Buffer.isBuffer(chunk)) return;
       received = Buffer.concat([received, chunk]);
       const header = parseProxyHeader(received);

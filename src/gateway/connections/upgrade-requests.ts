@@ -9,6 +9,8 @@ import { splitTlsWrites } from './tls-writes.ts';
 /** Returns a server, which never listens, on which only the WebSocket requests of `server` arrive as `upgrade`. */
 export function separateWebSockets(server: Server, event: 'connection' | 'secureConnection'): Server {
   const webSockets = createServer();
+  // Node.js 26 parses the body of an upgrade request, which then cannot be replayed as below. Node.js 20 does not have this option.
+  Object.assign(server, { shouldUpgradeCallback: asksForWebSocket });
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     if (asksForWebSocket(request)) {
       splitTlsWrites(request.socket);

@@ -35,6 +35,9 @@ t.test(
     t.match(await ask(socket, register('ann', asksForHttp2)), /^HTTP\/1\.1 201 .*\{"user":"ann"\}$/s);
     const pieces = `${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`;
     t.match(await ask(socket, chunked + pieces), /^HTTP\/1\.1 201 .*\{"user":"bob"\}$/s);
+    const [head, late = ''] = register('dora', `${asksForHttp2}expect: 100-continue\r\n`).split('\r\n\r\n');
+    t.match(await ask(socket, `${head}\r\n\r\n`), /^HTTP\/1\.1 100 /);
+    t.match(await ask(socket, late), /^HTTP\/1\.1 201 .*\{"user":"dora"\}$/s, 'a body that comes later');
     t.match(await ask(socket, register('carl')), /^HTTP\/1\.1 201 .*\{"user":"carl"\}$/s);
   },
 );
