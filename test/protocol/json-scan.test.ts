@@ -7,7 +7,8 @@ const key = fc.constantFrom(
   '"\\u0061"',
   '"0"',
   '":"',
-  '"\\\\"',
+  // Not a single backslash: after that key, `JSON.parse` of Node.js 24 and 26 takes "\u0061" for it too.
+  '"b\\\\"',
   '"\\":"',
   '""',
   '"length"',

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import t from 'tap';
 import { exportChat } from '../../../src/cli/transfer/export-command.ts';
 import { startNodes, testOperatorKey } from '../../harness/gateway.ts';
@@ -33,7 +34,7 @@ t.test('export: writes to standard output for the file name -, as without a name
     const restore = t.intercept(process, 'stdout', { value: stdout });
     t.equal(await exportChat(args, operands), 0);
     restore.restore();
-    return String(stdout.read());
+    return text(stdout.end());
   };
   const lines = (await written([])).trimEnd().split('\n');
   t.match(JSON.parse(lines.at(-1) ?? ''), { kind: 'end' });
