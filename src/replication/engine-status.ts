@@ -28,7 +28,7 @@ export interface StatusSources {
   /** Null while this node takes no part. */
   readonly replica: Pick<
     Replica<unknown, unknown>,
-    'directory' | 'appliedIndex' | 'status' | 'fullStatus'
+    'directory' | 'appliedIndex' | 'status' | 'fullStatus' | 'alarms'
   > | null;
   readonly leader: number | null;
   readonly startCommitIndex: number | null;
@@ -74,6 +74,7 @@ function alarmsOf(sources: StatusSources): readonly string[] {
     ...rebuilder.alarms(),
     ...verifier.alarms(),
     ...diskSpace.alarms(),
+    ...(sources.replica?.alarms() ?? []),
     ...diskSpeed.alarms(),
     ...stateWrites.alarms(),
     ...stall.alarms(),

@@ -11,7 +11,8 @@ export type Operation =
 
 /** A `level` database with text keys and binary values; tests use `memory-level`. */
 export type Database = AbstractLevel<string | Buffer | Uint8Array, string, Buffer> & {
-  /** `memory-level` does not have it. */
+  /** `memory-level` has neither. */
+  approximateSize?(start: string, end: string): Promise<number>;
   compactRange?(start: string, end: string): Promise<void>;
 };
 

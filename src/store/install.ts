@@ -33,6 +33,7 @@ const BATCH_BYTES = 1 * MIB;
 
 /** Activates or removes the new state directory. */
 export interface InstallTarget {
+  checkSpace(): Promise<void>;
   commit(state: {
     readonly head: Head;
     readonly rows: RowIndex;
@@ -70,7 +71,9 @@ export class Install implements SnapshotInstall {
   async write(chunk: Uint8Array): Promise<void> {
     this.#checkOpen();
     for (const item of this.#reader.read(chunk)) this.#take(item);
-    if (this.#operationBytes >= BATCH_BYTES) await this.#writeOperations();
+    if (this.#operationBytes < BATCH_BYTES) return;
+    await this.#end.checkSpace();
+    await this.#writeOperations();
   }
 
   async commit(): Promise<AppliedMark> {

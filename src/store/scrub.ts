@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../base/clock.ts';
+import type { Disk } from '../base/disk.ts';
 import { KIB } from '../base/limits.ts';
 import type { Generation } from './generation.ts';
 import {
@@ -6,10 +7,12 @@ import {
   dropKey,
   ROW_RANGE,
   STREAM_HEAD_RANGE,
+  STREAM_RANGE,
   streamHeadKey,
   streamRange,
   withoutPrefix,
 } from './keys.ts';
+import { Reclaimer } from './reclaimer.ts';
 import { checkEnd, extendByChunk } from './stream-checker.ts';
 import { decodeStreamHead, emptyStream, headBeforeFirst, type StreamHead } from './stream-index.ts';
 import { unwrapValue } from './value.ts';
@@ -39,12 +42,15 @@ type ScrubPosition =
 interface Step {
   readonly position: ScrubPosition;
   readonly bytes: number;
+  /** All chunks below this key have been read. */
+  readonly passedKey?: string;
 }
 
 const firstPosition: ScrubPosition = { kind: 'rows', after: ROW_RANGE.gte };
 
 export interface ScrubOptions {
   readonly clock: Clock;
+  readonly disk: Pick<Disk, 'space'>;
   readonly generation: () => Generation;
   /** Called when a read fails. */
   readonly onError: (error: unknown) => void;
@@ -55,6 +61,7 @@ export class Scrub {
   readonly #options: ScrubOptions;
   #generation: Generation | null = null;
   #position: ScrubPosition = firstPosition;
+  #reclaimer: Reclaimer | null = null;
   #timer: Timer | null = null;
   #stepping: Promise<void> = Promise.resolve();
   #stopped = false;
@@ -81,15 +88,17 @@ export class Scrub {
 
   /** Never rejects. */
   async #step(): Promise<void> {
-    const { clock, generation: current } = this.#options;
+    const { clock, disk, generation: current } = this.#options;
     const startMs = clock.monotonicMs();
     const generation = current();
     if (generation !== this.#generation) this.#position = firstPosition;
     this.#generation = generation;
+    if (this.#position === firstPosition) this.#reclaimer = new Reclaimer(disk);
     const release = generation.hold();
     let paceMs = 0;
     try {
-      const { position, bytes } = await advance(generation, this.#position);
+      const { position, bytes, passedKey } = await advance(generation, this.#position);
+      if (passedKey !== undefined) await this.#reclaimer?.passed(generation.database, passedKey, bytes);
       this.#position = position;
       paceMs = (STEP_MS * bytes) / STEP_BYTES;
     } catch (error) {
@@ -111,7 +120,7 @@ async function advance(generation: Generation, position: ScrubPosition): Promise
     case 'rows':
       return await readRows(generation, position.after);
     case 'between':
-      return { position: await findStream(generation, position.after), bytes: 0 };
+      return await findStream(generation, position.after);
     case 'stream':
       return await readChunks(generation, position.stream, position.reached);
     case 'done':
@@ -135,10 +144,10 @@ async function readRows({ database }: Generation, after: string): Promise<Step> 
   return { position: { kind: 'rows', after: last }, bytes };
 }
 
-async function findStream({ database }: Generation, after: string): Promise<ScrubPosition> {
+async function findStream({ database }: Generation, after: string): Promise<Step> {
   const [key] = await readKeys(database, { gt: after, lt: STREAM_HEAD_RANGE.lt, limit: 1 });
-  if (key === undefined) return { kind: 'done' };
-  return { kind: 'stream', stream: withoutPrefix(key), reached: emptyStream };
+  if (key === undefined) return { position: { kind: 'done' }, bytes: 0, passedKey: STREAM_RANGE.lt };
+  return { position: { kind: 'stream', stream: withoutPrefix(key), reached: emptyStream }, bytes: 0 };
 }
 
 async function readChunks({ database }: Generation, stream: string, from: StreamHead): Promise<Step> {
@@ -159,13 +168,14 @@ async function readChunks({ database }: Generation, stream: string, from: Stream
     let bytes = 0;
     for await (const [key, chunk] of view.chunks.entries(16)) {
       reached = extendByChunk(stream, reached, key, unwrapValue(key, chunk));
-      bytes += chunk.length;
+      bytes += key.length + chunk.length;
       if (bytes >= STEP_BYTES) break;
     }
+    const passedKey = chunkKey(stream, reached.last + 1);
     if (reached.last < head.last && reached.last > from.last && bytes > 0)
-      return { position: { kind: 'stream', stream, reached }, bytes };
+      return { position: { kind: 'stream', stream, reached }, bytes, passedKey };
     checkEnd(stream, reached, head);
-    return { position: next, bytes };
+    return { position: next, bytes, passedKey };
   } finally {
     await view.close();
   }

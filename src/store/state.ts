@@ -11,6 +11,7 @@ import { type Database, isCorruption, readError, writeBatch } from './database.t
 import { exportFrom } from './export.ts';
 import { Generation } from './generation.ts';
 import { Install } from './install.ts';
+import { InstallSpace } from './install-space.ts';
 import { createGeneration, openDirectory, openGeneration, type StateOptions } from './open-generation.ts';
 import { PendingBatch } from './pending.ts';
 import {
@@ -79,6 +80,7 @@ class LevelState implements StateStore {
   /** Whether an install is in progress; at most one at a time. */
   #installing = false;
   #install: Install | null = null;
+  readonly #installSpace: InstallSpace;
   #exports = 0;
   #replacing: Promise<void> = Promise.resolve();
   #watcher: StateWatcher | null = null;
@@ -92,6 +94,7 @@ class LevelState implements StateStore {
     this.#options = options;
     this.#disk = options.disk;
     this.#clock = options.clock;
+    this.#installSpace = new InstallSpace(options.disk, options.clock);
     this.#generation = generation;
     this.#mark = generation.head?.mark ?? null;
   }
@@ -185,8 +188,10 @@ class LevelState implements StateStore {
       if (this.#isReplacement) await this.#takeOver();
       await this.#replacing;
       await this.#disk.remove(stateDirectory(number));
+      await this.#installSpace.begin();
       const database = await openDirectory(this.#options, number, true);
       this.#install = new Install(database, {
+        checkSpace: () => this.#installSpace.check(),
         commit: (state) => this.#replace(new Generation(number, database, { ...state, dropped: [] })),
         abort: () => this.#abortInstall(number, database),
       });
@@ -201,6 +206,7 @@ class LevelState implements StateStore {
     this.#watcher = watcher;
     this.#scrub ??= new Scrub({
       clock: this.#clock,
+      disk: this.#disk,
       generation: () => this.#generation,
       onError: (error) => this.#reportReadError(error),
     });

@@ -6,6 +6,7 @@ import { rowKey } from '../../src/store/keys.ts';
 import { Scrub } from '../../src/store/scrub.ts';
 import { wrapValue } from '../../src/store/value.ts';
 import { verifyState } from '../../src/store/verify.ts';
+import { MemoryDisk } from '../harness/memory-disk.ts';
 
 /** Returns the pauses of one pass if each step takes this long, over a state with at most one row. */
 async function pausesAfterSteps(stepMs: number, rowBytes = 0): Promise<readonly number[]> {
@@ -28,7 +29,12 @@ async function pausesAfterSteps(stepMs: number, rowBytes = 0): Promise<readonly 
       return { cancel: () => undefined };
     },
   };
-  const scrub = new Scrub({ clock, generation: () => generation, onError: () => undefined });
+  const scrub = new Scrub({
+    clock,
+    disk: new MemoryDisk(),
+    generation: () => generation,
+    onError: () => undefined,
+  });
   while (scrub.passes === 0) {
     const begun = pauses.length;
     waiting.shift()?.();

@@ -307,6 +307,10 @@ export class Replica<Result, Event> {
     this.#transferTo(this.#successors.bestHealthy(mayLead));
   }
 
+  alarms(): readonly string[] {
+    return this.#receiver.alarms();
+  }
+
   #transferTo(successor: MemberId | null): MemberId | null {
     if (successor === null) return null;
     this.#driver.transferLeader(successor);

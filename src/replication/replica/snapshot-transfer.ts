@@ -143,10 +143,20 @@ export class SnapshotReceiver {
   /** The newest announcement while a copy is fetched; else null. */
   #announcement: Message | null = null;
   #ready: FetchedCopy | null = null;
+  /** The leader repeats a refused copy at once, and an ignored one after `REQUEST_TIMEOUT_MS`. */
+  #ignoresNext = false;
+  /** The latest copy that did not fit the disk. */
+  #tooLarge: { readonly reason: string; readonly appliedIndex: number } | null = null;
   #stopped = false;
 
   constructor(options: ReceiverOptions) {
     this.#options = options;
+  }
+
+  alarms(): readonly string[] {
+    return this.#tooLarge?.appliedIndex === this.#options.appliedIndex()
+      ? [`disk: too little room to catch up: ${this.#tooLarge.reason}`]
+      : [];
   }
 
   /** The leader at `node` announces that this node needs a snapshot. */
@@ -157,6 +167,10 @@ export class SnapshotReceiver {
       return;
     }
     if (this.#stopped || this.#options.isInstalling()) return;
+    if (this.#ignoresNext) {
+      this.#ignoresNext = false;
+      return;
+    }
     this.#announcement = message;
     const done = (): void => {
       this.#announcement = null;
@@ -165,6 +179,10 @@ export class SnapshotReceiver {
       done();
       if (this.#stopped) return;
       const reason = error instanceof Error ? error.message : String(error);
+      if (error instanceof CodedError && error.code === 'LOW_SPACE') {
+        this.#tooLarge = { reason, appliedIndex: this.#options.appliedIndex() };
+        this.#ignoresNext = true;
+      }
       this.#options.logger.warn({ node, reason }, 'a snapshot could not be fetched');
     });
   }

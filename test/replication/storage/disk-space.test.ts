@@ -143,3 +143,29 @@ t.test('disk space: a single node that runs low refuses writes and accepts them 
   t.equal((await cluster.propose(1, 'y')).kind, 'applied');
   await cluster.stopAll();
 });
+
+t.test(
+  'disk space: a snapshot that does not fit raises an alarm, and is repeated rarely until there is space',
+  async (t) => {
+    const cluster = await TestCluster.led(3, { compaction: { entries: 20, bytes: MIB, keepEntries: 2 } });
+    const id = cluster.followers[0]?.id ?? 0;
+    cluster.crash(id);
+    for (let i = 0; i < 60; i++) await cluster.propose(cluster.led.id, `${i}`.padEnd(40_000));
+    await cluster.clock.advance(20_000);
+    const { disk, databases } = cluster.machineOf(id);
+    const copies = new Set();
+    disk.space = async () => {
+      const copy = databases.get('/state-2');
+      if (copy !== undefined) copies.add(copy);
+      return { freeBytes: copy === undefined ? 200 * MIB : MIB, totalBytes: TOTAL };
+    };
+    const node = await cluster.start(id);
+    await cluster.clock.advance(30_000);
+    t.match(alarmsOf(node).join(), /too little room to catch up: .* 200 MiB/);
+    t.equal(copies.size, 3, 'with pauses of 5 and 10 s');
+    disk.space = async () => ({ freeBytes: TOTAL, totalBytes: TOTAL });
+    await cluster.until('it catches up', () => node.machine.texts.length === 60, 5_000);
+    t.strictSame(alarmsOf(node), []);
+    await cluster.stopAll();
+  },
+);
