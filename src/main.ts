@@ -27,6 +27,7 @@ import {
   HeapGrowth,
   keepCompiledCode,
   keepNewObjectsYoung,
+  limitYoungGeneration,
 } from './base/v8-settings.ts';
 import { ChatMachine } from './chat/machine.ts';
 import type { ChatEvent, Result } from './chat/vocabulary/types.ts';
@@ -125,6 +126,7 @@ async function main(args: Arguments): Promise<number> {
   const diskSpace = { ...page, disk, settings: config.disk, clock, logger, stopRequested };
   if (!(await waitForDiskSpace(diskSpace))) return 0;
   keepNewObjectsYoung();
+  limitYoungGeneration();
   const node = await createNode({ config, self, peerListen, root, disk, security, key, logger });
   await start(node);
   const heapGrowth = new HeapGrowth(clock);

@@ -1,4 +1,5 @@
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { PerformanceObserver } from 'node:perf_hooks';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Clock, Timer } from './clock.ts';
 import { MIB } from './limits.ts';
@@ -9,6 +10,8 @@ const growthPercent = { min: 30, max: 300 } as const;
 const checkMs = 1_000;
 const surgeMs = 10_000;
 const largeHeapBytes = 80 * MIB;
+/** A semi-space that holds more has reached 16 MiB, since it grows by doubling. */
+const fullSemiSpaceBytes = 12 * MIB;
 
 /**
  * Lets heap and buffers together grow to `softLimitBytes` between full garbage collections, within `growthPercent`. V8's own headroom is a
@@ -55,6 +58,21 @@ export function keepCompiledCode(): void {
  */
 export function keepNewObjectsYoung(): void {
   setFlagsFromString('--no-allocation-site-pretenuring');
+}
+
+/**
+ * Stops the growth of the young generation at 32 MiB, the limit of Node.js 20; that of Node.js 24 is 128 MiB. The limit itself cannot be
+ * changed after the start. A generation that has shrunk may grow again.
+ */
+export function limitYoungGeneration(): void {
+  let wasFull = false;
+  new PerformanceObserver(() => {
+    const young = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space');
+    const isFull =
+      young !== undefined && young.space_used_size + young.space_available_size > fullSemiSpaceBytes;
+    if (isFull !== wasFull) setFlagsFromString(`--semi-space-growth-factor=${isFull ? 1 : 2}`);
+    wasFull = isFull;
+  }).observe({ type: 'gc' });
 }
 
 /** Loading a large state leaves almost as much garbage, which a busy node would keep for minutes. Blocks the thread. */

@@ -43,3 +43,31 @@ t.test('new objects stay young, although all earlier ones from the same place ha
   t.equal(isYoungAfter('keepNewObjectsYoung()'), 'true');
   t.equal(isYoungAfter(''), 'false', 'without the setting');
 });
+
+t.test('a semi-space grows to 16 MiB, also where V8 would allow more', async (t) => {
+  const settings = new URL('../../src/base/v8-settings.ts', import.meta.url);
+  const largestMibAfter = (statement: string) => {
+    const program = `import { getHeapSpaceStatistics } from 'node:v8';
+      import { keepNewObjectsYoung, limitYoungGeneration } from '${settings}';
+      keepNewObjectsYoung();
+      ${statement};
+      let [kept, largest] = [[], 0];
+      for (let turn = 0; turn < 300; turn++) {
+        kept.push(Array.from({ length: 40 }, () => new Array(1_000).fill(turn)));
+        await new Promise(setImmediate);
+        const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
+        largest = Math.max(largest, young.space_used_size + young.space_available_size);
+      }
+      console.log(largest);`;
+    const flags = [
+      '--min-semi-space-size=1',
+      '--max-semi-space-size=32',
+      '--import=tsx',
+      '--input-type=module',
+    ];
+    const bytes = Number(execFileSync(process.execPath, [...flags, '-e', program]));
+    return 2 ** Math.round(Math.log2(bytes / MIB));
+  };
+  t.equal(largestMibAfter('limitYoungGeneration()'), 16);
+  t.equal(largestMibAfter(''), 32, 'without the setting');
+});
