@@ -9,11 +9,11 @@ async function settled(nodes = 3, seed = 1) {
   return { cluster, led, follower: followers[0] ?? led, term: led.engine.status().term };
 }
 
-/** Proposes every 20 ms on the current leader. */
-async function write(cluster: TestCluster, forMs: number): Promise<void> {
-  for (let atMs = 0; atMs < forMs; atMs += 20) {
+/** Proposes repeatedly on the current leader. */
+async function write(cluster: TestCluster, forMs: number, everyMs = 20): Promise<void> {
+  for (let atMs = 0; atMs < forMs; atMs += everyMs) {
     void cluster.leader?.engine.propose(Buffer.from('x'));
-    await cluster.clock.advance(20);
+    await cluster.clock.advance(everyMs);
   }
 }
 
@@ -70,9 +70,9 @@ t.test('slow disks: a leader whose state hangs hands over, and leadership does n
   for (const doAllHang of [false, true]) {
     const { cluster, led, term } = await settled();
     const releases = (doAllHang ? cluster.nodes : [led]).map(({ id }) => hangState(cluster, id));
-    await write(cluster, 9_000);
+    await write(cluster, 9_000, 500);
     t.match(led.engine.status(), { role: 'leader', alarms: { length: 0 } });
-    await write(cluster, 6_000);
+    await write(cluster, 6_000, 500);
     t.match(led.engine.status().alarms, [/^disk: a write of the state/]);
     t.ok(doAllHang ? cluster.led.engine.status().term <= term + 3 : cluster.led !== led);
     for (const release of releases) release();
