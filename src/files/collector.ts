@@ -90,7 +90,7 @@ export class Collector {
     }
   }
 
-  /** False if the chunks of a sent file are unknown. An upload without a manifest is ignored: full disks refuse it after its lease. */
+  /** False if the chunks of a sent file are unknown. Skips uploads without a manifest: full disks may never have stored it. */
   async #protect(kept: ProtectedChunks): Promise<boolean> {
     const { roots, inventory, logger } = this.#options;
     for (const manifest of [...inventory.uncounted]) {

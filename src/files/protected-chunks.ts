@@ -46,7 +46,7 @@ export class ProtectedChunks {
     return true;
   }
 
-  /** Ends `isOutdated`. */
+  /** Adds the manifests that were unavailable and are now stored here. */
   async addArrived(): Promise<void> {
     for (const manifest of [...this.#unavailable]) await this.add(manifest);
   }

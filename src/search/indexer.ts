@@ -94,7 +94,7 @@ export class Indexer {
     return this.#progressById === null ? null : this.#behind.total;
   }
 
-  /** Not for lack of disk space, which has its own alarm. */
+  /** Updates have failed for `failingMs`, for another reason than low disk space. */
   get isFailing(): boolean {
     return this.#failed !== null && this.#failed.lastMs - this.#failed.firstMs >= failingMs;
   }
