@@ -9,8 +9,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildIfChanged } from '../bin/sources.js';
+import { type BatchFile, batchesOf } from './support/tests/batches.ts';
 import { buildTests } from './support/tests/build.ts';
-import { type FileResult, runFiles, type TestProgram } from './support/tests/pool.ts';
+import { type FileResult, runBatches } from './support/tests/pool.ts';
 
 const checkout = fileURLToPath(new URL('..', import.meta.url));
 const slowFile = join(checkout, 'test', 'slow.json');
@@ -21,6 +22,8 @@ const timeoutMs = 240_000;
 const long = /^(browser|simulation|ops\/(container|growth|install|proxies|service))\b/;
 /** One packs the checkout, which replaces the programs that other tests start. The other fails if a node gets no CPU for 300 ms. */
 const alone = /^(package\/|cluster\/overload$)/;
+/** These measure the memory of their process. */
+const ownProcess = /^(base\/v8-settings|gateway\/connections\/tls-writes|store\/view)$/;
 /** These run npm. Others need no extra certificates, which cost each process that they start 0.1 s. */
 const online = /^(package|ops)\//;
 const offlineEnv = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
@@ -34,11 +37,6 @@ const flags = [
   '--min-semi-space-size=16',
   '--single-threaded-gc',
 ];
-
-interface TestFile extends TestProgram {
-  /** E.g. `chat/machine`. */
-  readonly name: string;
-}
 
 const { values: options, positionals: words } = parseArgs({
   allowPositionals: true,
@@ -58,9 +56,7 @@ const names = readdirSync(join(checkout, 'test'), { recursive: true, encoding: '
       ? options.record === true || long.test(name) === (options.long === true)
       : words.some((word) => `test/${name}.test.ts`.includes(word)),
   )
-  .filter((name) => options.quick !== true || slow[name] === undefined)
-  // The longest first, so that the last ones end together.
-  .sort((a, b) => (slow[b] ?? 0) - (slow[a] ?? 0) || a.localeCompare(b));
+  .filter((name) => options.quick !== true || slow[name] === undefined);
 
 const startedMs = performance.now();
 const total = { passed: 0, failed: 0, skipped: 0 };
@@ -68,7 +64,7 @@ const seconds = new Map<string, number>();
 const failures: string[] = [];
 const skips: string[] = [];
 
-function report({ name }: TestFile, result: FileResult): void {
+function report({ name }: BatchFile, result: FileResult): void {
   total.passed += result.passed;
   total.failed += result.failed;
   total.skipped += result.skipped;
@@ -84,29 +80,24 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => 
 buildIfChanged();
 const directory = await buildTests(
   checkout,
-  names.map((name) => `test/${name}.test.ts`),
+  Object.fromEntries(names.map((name) => [name, `test/${name}.test.ts`])),
 );
 const files = names.map((name) => ({
   name,
-  program: join(directory, `${name}.test.js`),
+  program: join(directory, `${name}.js`),
+  seconds: slow[name] ?? slowFrom / 2,
+  needsOwnProcess: ownProcess.test(name),
   env: online.test(name) ? process.env : offlineEnv,
 }));
 const pool = {
+  host: join(directory, 'host.js'),
   jobs: Number(options.jobs ?? Math.ceil(1.5 * availableParallelism())),
   timeoutMs,
   cwd: checkout,
   flags,
 };
-await runFiles(
-  files.filter(({ name }) => alone.test(name)),
-  { ...pool, jobs: 1 },
-  report,
-);
-await runFiles(
-  files.filter(({ name }) => !alone.test(name)),
-  pool,
-  report,
-);
+await runBatches(batchesOf(files.filter(({ name }) => alone.test(name))), { ...pool, jobs: 1 }, report);
+await runBatches(batchesOf(files.filter(({ name }) => !alone.test(name))), pool, report);
 
 if (options.record === true) {
   const measured = [...seconds].filter(([, time]) => time >= slowFrom).sort(([a], [b]) => a.localeCompare(b));

@@ -7,7 +7,7 @@ const passing = `TAP version 14
 ok 1 - works # time=2ms
 ok 2 - later # SKIP needs a printer
 1..2
-# { total: 4, pass: 3, skip: 1 }
+# { pass: 3, fail: 0, skip: 1 }
 # time=9ms
 `;
 const failing = `# Subtest: sum
@@ -28,7 +28,7 @@ const failing = `# Subtest: sum
     1..1
 not ok 1 - sum # time=3ms
 1..1
-# { total: 1, pass: 0, fail: 1 }
+# { pass: 0, fail: 1, skip: 0 }
 `;
 
 t.test('test runner: counts what passed and names what was skipped', async (t) => {

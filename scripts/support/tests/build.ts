@@ -8,11 +8,16 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Loader, type Plugin } from 'esbuild';
 import { requireBanner } from '../program-build.ts';
 
+const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+const host = beside('host.ts');
 /** Of runs that were killed. */
 const keptMs = 3_600_000;
 
-/** Returns the directory of the bundles, named as their sources. Each run has its own, so that runs do not disturb each other. */
-export async function buildTests(checkout: string, files: readonly string[]): Promise<string> {
+/**
+ * `files` has the source for each name. Returns the directory with `NAME.js` for each, and with `host.js`, which runs them. Each run has its own,
+ * so that runs do not disturb each other.
+ */
+export async function buildTests(checkout: string, files: Readonly<Record<string, string>>): Promise<string> {
   // Not in dist/, which a test builds anew. Packages are found from below the checkout only.
   const all = join(checkout, '.tap', 'built');
   const directory = join(all, String(process.pid));
@@ -23,8 +28,7 @@ export async function buildTests(checkout: string, files: readonly string[]): Pr
   process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
   await build({
     absWorkingDir: checkout,
-    entryPoints: [...files],
-    outbase: 'test',
+    entryPoints: { ...files, host },
     outdir: directory,
     bundle: true,
     splitting: true,
@@ -35,12 +39,21 @@ export async function buildTests(checkout: string, files: readonly string[]): Pr
     sourcesContent: false,
     logLevel: 'warning',
     external: packagesOutside(checkout),
-    alias: { 'async-hook-domain': fileURLToPath(new URL('domain.ts', import.meta.url)) },
+    alias: { 'async-hook-domain': beside('domain.ts') },
     banner: requireBanner,
-    plugins: [keepAddresses(checkout)],
+    plugins: [keepAddresses(checkout), rootOfEachFile],
   });
   return directory;
 }
+
+const rootOfEachFile: Plugin = {
+  name: 'root-of-each-file',
+  setup({ onResolve }) {
+    onResolve({ filter: /^tap$/ }, ({ importer }) =>
+      importer === host ? null : { path: beside('current-test.ts') },
+    );
+  },
+};
 
 /** Their many modules take 0.4 s to load in each process otherwise. */
 const bundled = new Set(['tap', 'yaml', 'fast-check']);

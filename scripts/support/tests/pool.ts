@@ -1,12 +1,12 @@
-/** Runs test files, each in a process of its own. */
+/** Runs batches of test files, each in a process of its own. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { text } from 'node:stream/consumers';
-import { readResult, type TestResult } from './result.ts';
+import { createInterface } from 'node:readline';
+import { endOfFile, readResult, type TestResult } from './result.ts';
 import { withSourcePositions } from './source-positions.ts';
 
 /** A file's own limit ends earlier, and says what it waited for. */
-const graceMs = 10_000;
+const graceFactor = 1.05;
 
 export interface FileResult extends TestResult {
   readonly seconds: number;
@@ -14,52 +14,74 @@ export interface FileResult extends TestResult {
 
 export interface TestProgram {
   readonly program: string;
+  /** The same for all files of a batch. */
   readonly env: NodeJS.ProcessEnv;
 }
 
 export interface TestPool {
+  /** The bundle of `host.ts`. */
+  readonly host: string;
   readonly jobs: number;
+  /** For each file. */
   readonly timeoutMs: number;
   readonly cwd: string;
   /** For Node.js. */
   readonly flags: readonly string[];
 }
 
-/** Starts the files in their order. */
-export async function runFiles<File extends TestProgram>(
-  files: readonly File[],
+type Report<File> = (file: File, result: FileResult) => void;
+
+/** Starts the batches in their order. After a failed file, the rest of its batch gets a new process. */
+export async function runBatches<File extends TestProgram>(
+  batches: readonly (readonly File[])[],
   pool: TestPool,
-  report: (file: File, result: FileResult) => void,
+  report: Report<File>,
 ): Promise<void> {
-  const waiting = [...files];
+  const waiting = [...batches];
   const work = async (_: unknown, worker: number): Promise<void> => {
-    for (let file = waiting.shift(); file !== undefined; file = waiting.shift()) {
-      report(file, await runFile(file, `${worker}/${pool.jobs}`, pool));
+    for (let batch = waiting.shift(); batch !== undefined; batch = waiting.shift()) {
+      while (batch.length > 0) batch = await runProcess(batch, `${worker}/${pool.jobs}`, pool, report);
     }
   };
   await Promise.all(Array.from({ length: pool.jobs }, work));
 }
 
-async function runFile(
-  { program, env }: TestProgram,
+/** Returns the files that it did not reach. */
+async function runProcess<File extends TestProgram>(
+  batch: readonly File[],
   worker: string,
-  { timeoutMs, cwd, flags }: TestPool,
-): Promise<FileResult> {
-  const startedMs = performance.now();
-  const child = spawn(process.execPath, [...flags, program], {
+  { host, timeoutMs, cwd, flags }: TestPool,
+  report: Report<File>,
+): Promise<readonly File[]> {
+  const child = spawn(process.execPath, [...flags, host, ...batch.map(({ program }) => program)], {
     cwd,
-    env: { ...env, TAP_TIMEOUT: String(timeoutMs / 1_000), CONCLAVE_TEST_WORKER: worker },
+    env: { ...batch[0]?.env, TAP_TIMEOUT: String(timeoutMs / 1_000), CONCLAVE_TEST_WORKER: worker },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const stop = (): void => void child.kill('SIGKILL');
-  const timer = setTimeout(stop, timeoutMs + graceMs);
+  const timer = setTimeout(stop, timeoutMs * graceFactor);
   process.once('exit', stop);
-  const [output, errors, exit] = await Promise.all([text(child.stdout), text(child.stderr), endOf(child)]);
+  const left = [...batch];
+  const lines: string[] = [];
+  let startedMs = performance.now();
+  const finishFile = (exit: string | null): void => {
+    const file = left.shift();
+    const printed = lines.splice(0).join('\n');
+    const result = readResult(exit === null ? printed : withSourcePositions(printed, cwd), exit);
+    if (file !== undefined) report(file, { ...result, seconds: (performance.now() - startedMs) / 1_000 });
+    startedMs = performance.now();
+    timer.refresh();
+  };
+  createInterface(child.stderr).on('line', (line) => lines.push(line));
+  createInterface(child.stdout).on('line', (line) => {
+    // The last file also answers for the exit code.
+    if (line === endOfFile && left.length > 1) finishFile(null);
+    else lines.push(line);
+  });
+  finishFile(await endOf(child));
   process.off('exit', stop);
   clearTimeout(timer);
-  const seconds = (performance.now() - startedMs) / 1_000;
-  const printed = `${errors}\n${output}`;
-  return { ...readResult(exit === null ? printed : withSourcePositions(printed, cwd), exit), seconds };
+  return left;
 }
 
 /** Null for exit code 0. */

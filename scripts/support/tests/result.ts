@@ -9,6 +9,9 @@ export interface TestResult {
   readonly skips: readonly string[];
 }
 
+/** Printed after a file that has passed. */
+export const endOfFile = '# end of the test file';
+
 const linesOfFailure = 16;
 const longestLine = 240;
 
@@ -16,7 +19,7 @@ const longestLine = 240;
 export function readResult(output: string, exit: string | null): TestResult {
   // Tests print what they send, NUL included.
   const lines = output.replaceAll('\0', '').split('\n');
-  const totals = lines.findLast((line) => line.startsWith('# { total:')) ?? '';
+  const totals = lines.findLast((line) => line.startsWith('# { pass:')) ?? '';
   const count = (name: string): number => Number(new RegExp(`\\b${name}: (\\d+)`).exec(totals)?.[1] ?? 0);
   const failed = count('fail');
   const failures = failuresIn(lines);
