@@ -5,17 +5,17 @@
 import argon2 from 'argon2';
 import { type HashReply, type HashRequest, hashOptions } from './hasher-messages.ts';
 
-/** Verified in place of an unknown user's hash: it costs the same and never matches. */
-const dummy = argon2.hash(crypto.getRandomValues(new Uint8Array(32)).toString(), hashOptions);
-
 async function answer(request: HashRequest): Promise<HashReply> {
   try {
     if (request.kind === 'hash') {
       return { id: request.id, ok: true, value: await argon2.hash(request.password, hashOptions) };
     }
-    const known = request.hash !== null;
-    const matches = await argon2.verify(request.hash ?? (await dummy), request.password);
-    return { id: request.id, ok: true, value: known && matches };
+    if (request.hash === null) {
+      // Takes as long as for a known user.
+      await argon2.hash(request.password, hashOptions);
+      return { id: request.id, ok: true, value: false };
+    }
+    return { id: request.id, ok: true, value: await argon2.verify(request.hash, request.password) };
   } catch {
     // The error may quote the password, so it is not passed on.
     return { id: request.id, ok: false };
