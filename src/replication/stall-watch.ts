@@ -1,10 +1,9 @@
 import type { Logger } from '../base/logger.ts';
 import { type MemberId, type Message, NONE } from '../raft/index.ts';
+import { TickSteps } from './tick-steps.ts';
 
 /** Long enough that a short delay does not move thousands of clients. */
 const STALL_MS = 3_000;
-/** A pause of the process counts for no more than this. */
-const MAX_STEP_MS = 500;
 
 export interface StallWatchOptions {
   readonly self: MemberId;
@@ -23,7 +22,7 @@ export class StallWatch {
   #committedIndex = 0;
   #appliedIndex = 0;
   #waitedMs = 0;
-  #lastTickMs = 0;
+  readonly #steps = new TickSteps();
 
   constructor(options: StallWatchOptions) {
     this.#options = options;
@@ -46,8 +45,7 @@ export class StallWatch {
   tick(nowMs: number): void {
     const { self, logger, replica, onStall } = this.#options;
     const { leader = NONE, appliedIndex = 0 } = replica() ?? {};
-    const stepMs = Math.min(MAX_STEP_MS, nowMs - this.#lastTickMs);
-    this.#lastTickMs = nowMs;
+    const stepMs = this.#steps.next(nowMs);
     if (appliedIndex !== this.#appliedIndex || appliedIndex >= this.#committedIndex) {
       if (this.#waitedMs >= STALL_MS) logger.info({}, 'no longer stalled');
       this.#appliedIndex = appliedIndex;

@@ -1,13 +1,12 @@
 import type { Logger } from '../base/logger.ts';
 import type { StateStore } from '../store/state-store.ts';
 import type { Replica } from './replica/replica.ts';
+import { TickSteps } from './tick-steps.ts';
 
 /** Longer than `level` usually delays a batch for its compaction. */
 const HANGING_MS = 10_000;
 /** If the states of all nodes hang, leadership must not circle. */
 const TRANSFER_EVERY_MS = 60_000;
-/** A pause of the process counts for no more than this. */
-const MAX_STEP_MS = 500;
 
 export interface StateWriteWatchOptions {
   readonly store: Pick<StateStore, 'syncedIndex' | 'pendingBytes'>;
@@ -23,7 +22,7 @@ export class StateWriteWatch {
   readonly #options: StateWriteWatchOptions;
   #syncedIndex = 0;
   #waitedMs = 0;
-  #lastTickMs = 0;
+  readonly #steps = new TickSteps();
   #nextTransferMs = 0;
 
   constructor(options: StateWriteWatchOptions) {
@@ -38,10 +37,10 @@ export class StateWriteWatch {
 
   tick(nowMs: number): void {
     const { store, logger, replica, isLogHanging } = this.#options;
+    const stepMs = this.#steps.next(nowMs);
     const isWaiting = store.syncedIndex === this.#syncedIndex && store.pendingBytes > 0 && !isLogHanging();
-    this.#waitedMs = isWaiting ? this.#waitedMs + Math.min(MAX_STEP_MS, nowMs - this.#lastTickMs) : 0;
+    this.#waitedMs = isWaiting ? this.#waitedMs + stepMs : 0;
     this.#syncedIndex = store.syncedIndex;
-    this.#lastTickMs = nowMs;
     if (this.#waitedMs < HANGING_MS || nowMs < this.#nextTransferMs || replica()?.status().role !== 'leader')
       return;
     this.#nextTransferMs = nowMs + TRANSFER_EVERY_MS;
