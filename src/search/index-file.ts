@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import sqlite, { type Database as SqliteDatabase } from 'node-sqlite3-wasm';
 import { find, matchesIn } from './find.ts';
@@ -144,6 +144,8 @@ export class IndexFile {
   #prepared(): SqliteDatabase {
     const database = new sqlite.Database(this.#path);
     try {
+      // The file then shrinks when messages are removed. This must precede its first page.
+      if (statSync(this.#path).size === 0) database.exec('pragma auto_vacuum = full');
       // A rollback journal would never be played back after a crash: this package reports its own lock as that of another writer.
       database.exec(
         'pragma locking_mode = exclusive; pragma journal_mode = wal; pragma synchronous = normal',

@@ -94,7 +94,7 @@ export class Indexer {
     return this.#progressById === null ? null : this.#behind.total;
   }
 
-  /** Updates have failed for `failingMs`, for another reason than low disk space. */
+  /** Updates have failed for `failingMs`. */
   get isFailing(): boolean {
     return this.#failed !== null && this.#failed.lastMs - this.#failed.firstMs >= failingMs;
   }
@@ -211,9 +211,7 @@ export class Indexer {
       this.reset();
       this.#failures += 1;
       const lastMs = this.#options.clock.monotonicMs();
-      this.#failed = this.#options.hasFreeSpace()
-        ? { firstMs: this.#failed?.firstMs ?? lastMs, lastMs }
-        : null;
+      this.#failed = { firstMs: this.#failed?.firstMs ?? lastMs, lastMs };
       const cause = error instanceof Error ? error.message : String(error);
       this.#options.logger.warn({ cause }, 'the search index falls behind');
     }

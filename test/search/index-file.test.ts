@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import sqlite from 'node-sqlite3-wasm';
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
@@ -294,3 +294,15 @@ t.test(
     index.close();
   },
 );
+
+t.test('index: its file shrinks when messages are removed, also after a restart', async (t) => {
+  const path = temporaryPath(t);
+  const documents = Array.from({ length: 10_000 }, (_, at) => document(at + 1, `word${at}`, ['g1']));
+  const [full = 0, emptied = 0] = [{ documents }, { gone: ['g:1'] }].map((change) => {
+    const index = new IndexFile(path);
+    index.write({ ...none, ...change });
+    index.close();
+    return statSync(path).size;
+  });
+  t.ok(emptied < full / 2, `${emptied} of ${full} bytes`);
+});

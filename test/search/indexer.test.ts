@@ -171,7 +171,7 @@ t.test(
       t.equal(await wait, false);
       t.notOk(indexer.isFailing, 'a short fault raises no alarm');
       await clock.advance(30_000);
-      t.equal(indexer.isFailing, index.isBroken);
+      t.ok(indexer.isFailing);
       index.isBroken = false;
       hasSpace = true;
       await advanceUntil(clock, () => indexer.missing === 0 && !indexer.isFailing);
