@@ -28,13 +28,15 @@ const ownProcess = /^(base\/v8-settings|gateway\/connections\/tls-writes|store\/
 const online = /^(package|ops)\//;
 const offlineEnv = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 /**
- * Most files end before optimized code pays off, so optimizing later and collecting garbage less often save a tenth of their CPU time. Only
+ * Optimizing later and collecting garbage less often save CPU time in short processes. Only
  * Node.js 20 has the first flag. Programs that tests start get none of them.
  */
 const flags = [
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=400000'] : []),
+  '--initial-old-space-size=256',
   '--liftoff-only',
   '--min-semi-space-size=16',
+  '--no-flush-bytecode',
   '--single-threaded-gc',
 ];
 
