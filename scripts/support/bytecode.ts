@@ -6,16 +6,23 @@ import { Script } from 'node:vm';
 const checksumBytes = 20;
 
 export function bytecodeOf(source: Buffer, filename: string): Buffer {
+  resetHeapFlags();
   const code = compileWhole(source, filename).createCachedData();
   return Buffer.concat([checksum(source, code), code]);
 }
 
 /** Null if `stored` is damaged, or was made from another source, by another Node.js or with other flags of V8. */
 export function fromBytecode(source: Buffer, filename: string, stored: Buffer): Script | null {
+  resetHeapFlags();
   const code = stored.subarray(checksumBytes);
   if (!checksum(source, code).equals(stored.subarray(0, checksumBytes))) return null;
   const script = new Script(source.toString(), { filename, cachedData: code });
   return script.cachedDataRejected === true ? null : script;
+}
+
+/** V8 rejects bytecode that was made with other values of these. It reads them only when it creates the heap, so the limits stay in force. */
+function resetHeapFlags(): void {
+  setFlagsFromString('--max-semi-space-size=0 --max-old-space-size=0');
 }
 
 /** V8 would otherwise compile each function at its first call. */
