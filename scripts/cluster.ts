@@ -13,6 +13,7 @@ import { LossyOutput } from '../src/base/lossy-output.ts';
 import { adminCommand, findProgram, packageFile, programCommand } from '../src/base/package-files.ts';
 import { systemClock } from '../src/base/system-clock.ts';
 import { isPlainText } from '../src/base/transport-config.ts';
+import { youngGenerationFlag } from '../src/base/v8-settings.ts';
 import { readConfig } from '../src/cli/cluster/nodes.ts';
 import { type Arguments, configFlag, type Program, runProgram } from '../src/cli/program/arguments.ts';
 import { configName, here, type Place, userPlace, usualPlace } from '../src/cli/program/places.ts';
@@ -100,7 +101,7 @@ class NodeRunner {
     this.#timer = null;
     this.#startedMs = systemClock.monotonicMs();
     // In a session of its own, so that Ctrl-C reaches only this process, which then stops the nodes.
-    const child = spawn(process.execPath, [...program.flags, program.path, ...flags], {
+    const child = spawn(process.execPath, [youngGenerationFlag, ...program.flags, program.path, ...flags], {
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: { ...process.env, CONCLAVE_PARENT: 'ipc' },

@@ -61,8 +61,14 @@ export function keepNewObjectsYoung(): void {
 }
 
 /**
- * Stops the growth of the young generation at 32 MiB, the limit of Node.js 20; that of Node.js 24 is 128 MiB. The limit itself cannot be
- * changed after the start. A generation that has shrunk may grow again.
+ * For whatever starts a node: allows a young generation of 32 MiB. V8's own limit follows the memory of the machine or container, and is 2 MiB
+ * with 512 MiB. Many objects of a message then survive into the old generation. The limit cannot be changed after the start.
+ */
+export const youngGenerationFlag = '--max-semi-space-size=16';
+
+/**
+ * Stops the growth of the young generation at 32 MiB in a node that was started without that flag; Node.js 24 allows up to 128 MiB.
+ * A generation that has shrunk may grow again.
  */
 export function limitYoungGeneration(): void {
   let wasFull = false;

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { youngGenerationFlag } from '../../src/base/v8-settings.ts';
 import { checkout, programArguments } from './built-programs.ts';
 
 export interface NodeProcessOptions {
@@ -50,7 +51,7 @@ export class NodeProcess {
       ...(options.peerListen === undefined ? [] : ['--peer-listen', `${options.peerListen}`]),
     ];
     const [command, ...rest] = [...(options.wrapper ?? []), process.execPath];
-    rest.push(...(options.nodeArguments ?? []));
+    rest.push(youngGenerationFlag, ...(options.nodeArguments ?? []));
     this.#child = spawn(command, [...rest, ...programArguments('node', options.programs), ...flags], {
       cwd: checkout,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import t from 'tap';
 import { exitCodeFor } from '../../src/base/exit-codes.ts';
+import { youngGenerationFlag } from '../../src/base/v8-settings.ts';
 import { findPrograms, unitNames, unitText } from '../../src/cli/install/units.ts';
 
 const read = (file: string): string => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
@@ -36,6 +37,12 @@ t.test('unit: the program knows every variable that the unit sets', async (t) =>
     t.ok(flag === 'config' || program.includes(`name: '${flag}'`), flag);
   }
   t.match(unit, /^ExecStart=conclave node$/m);
+});
+
+t.test('unit: it sizes the young generation like the other ways to start a node', async (t) => {
+  t.match(unit, `\nEnvironment=NODE_OPTIONS=${youngGenerationFlag}\n`);
+  t.match(read('Dockerfile'), `\nENV NODE_OPTIONS=${youngGenerationFlag}\n`);
+  t.match(JSON.parse(read('package.json')).scripts.node, `node ${youngGenerationFlag} `);
 });
 
 t.test('unit: `conclave install` names Node.js and the program by absolute paths', async (t) => {

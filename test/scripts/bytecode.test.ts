@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import t from 'tap';
 import { bytecodeOf, fromBytecode } from '../../scripts/support/bytecode.ts';
 import { nodeBundle } from '../../src/base/package-files.ts';
+import { youngGenerationFlag } from '../../src/base/v8-settings.ts';
 import { checkout } from '../harness/built-programs.ts';
 
 const source = Buffer.from('(function (n) { const twice = () => 2 * n; return twice(); })');
@@ -36,6 +37,7 @@ t.test('bytecode: the built node uses it, and where it cannot, compiles only wha
       vm.Script.prototype.runInThisContext = function () {
         const isWhole = this.createCachedData().length > ${statSync(join(checkout, nodeBundle.bytecode)).size / 2};
         console.log(this.cachedDataRejected === false ? 'from bytecode' : isWhole ? 'compiled whole' : 'from source');
+        process.on('exit', () => console.log(require('node:v8').getHeapStatistics().heap_size_limit >> 20));
         return run.call(this);
       };`,
   });
@@ -47,6 +49,11 @@ t.test('bytecode: the built node uses it, and where it cannot, compiles only wha
     return stdout + stderr;
   };
   t.match(help(), /^from bytecode\nUsage: /);
+  t.match(
+    help(youngGenerationFlag, '--max-old-space-size=300'),
+    /^from bytecode\n.*\n348\n$/s,
+    'with limits of the heap, which hold',
+  );
   t.match(help('--expose-gc'), /^from source\nUsage: /, 'with other flags of V8');
   writeFileSync(join(copy, nodeBundle.bytecode), '');
   t.match(help(), /^from source\nUsage: /, 'with an empty file');
