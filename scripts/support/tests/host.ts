@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { relative, resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import root from 'tap';
 import { setCurrentTest } from './current-test.ts';
@@ -23,6 +24,8 @@ for (const program of process.argv.splice(2)) {
     setCurrentTest(t);
     await import(pathToFileURL(program).href);
   });
+  // `beforeExit` comes again only after a turn of the event loop, and from Node.js 22 on an import needs none.
+  await nextTurn();
   // A file that leaves a socket or timer open hangs here, and fails.
   if (root.passing()) await once(process, 'beforeExit');
   const { counts } = root;
