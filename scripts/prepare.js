@@ -35,6 +35,8 @@ function removeLink(place) {
   mkdirSync(place);
 }
 
+// npm 10 runs this in spite of `npm pack --ignore-scripts`.
+if (process.env.npm_command === 'pack' && process.env.npm_config_ignore_scripts === 'true') process.exit(0);
 if (isGlobal === 'true' && npm !== undefined && !hasPackages()) {
   run(npm, 'install', '--no-global', '--ignore-scripts', '--include=dev', '--no-audit', '--no-fund');
 }
