@@ -107,7 +107,9 @@ t.test('containers: build, chat, kill a node and start it again', { skip }, asyn
     return stdout;
   };
   inside('id node >/dev/null 2>&1 || useradd --create-home node');
-  inside(`[ -x /usr/local/bin/node ] || cp '${process.execPath}' /usr/local/bin/node`);
+  // With its libraries, and where the user `node` can read it.
+  inside(`mkdir -p /opt/runtime && mount --bind '${join(process.execPath, '../..')}' /opt/runtime`);
+  inside('[ -x /usr/local/bin/node ] || ln -s /opt/runtime/bin/node /usr/local/bin/node');
   const image = build(inside);
 
   /** Arguments of `nsenter` for a command in a container of the service. */

@@ -25,6 +25,7 @@ t.test('install: a node runs after npm install and one command', { skip }, async
     JSON.stringify({ nodes, registration: 'open', plainText: ['chat'] }),
   );
   const { files, inside } = await bootMachine(t, shared);
+  inside(`[ -x /usr/local/bin/node ] || ln -s '${process.execPath}' /usr/local/bin/node`);
   inside(`npm install --global --offline --no-audit --no-fund /opt/conclave/${packed.stdout.trim()}`);
   inside('cd /opt/conclave && conclave keys --bundle');
 

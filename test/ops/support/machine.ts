@@ -29,7 +29,9 @@ export async function bootMachine(t: Test, program: string): Promise<Machine> {
   const started = once(createInterface(systemd.stdout), 'line');
   const [first] = await Promise.race([started, ended.then(() => Promise.reject(new Error('systemd ended')))]);
   // Without the hooks that the test runner passes to child processes.
-  const { NODE_OPTIONS: _hooks, ...env } = process.env;
+  const { NODE_OPTIONS: _hooks, ...rest } = process.env;
+  // systemd finds commands there.
+  const env = { ...rest, npm_config_prefix: '/usr/local' };
   return {
     files: `/proc/${first}/root`,
     inside: (script) => {
