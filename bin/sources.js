@@ -9,6 +9,8 @@ const checkout = fileURLToPath(new URL('..', import.meta.url));
 const folders = ['src', 'scripts', 'test/harness', 'test/checkers'];
 /** Written by the build, with the key of the sources that it was made from. */
 export const keyFile = join(checkout, 'dist', 'programs', 'sources.txt');
+/** The same for a build with the libraries and their types. */
+export const packageKeyFile = join(checkout, 'dist', 'sources.txt');
 
 /** Changes whenever a source file is added, removed or written. */
 export function sourceKey() {
@@ -24,20 +26,22 @@ export function sourceKey() {
 }
 
 /** Exits with the status of a failed build. */
-export function buildIfChanged() {
-  if (builtKey() === sourceKey()) return;
+export function buildIfChanged({ wholePackage = false } = {}) {
+  if (builtKey(wholePackage ? packageKeyFile : keyFile) === sourceKey()) return;
   const program = join(checkout, 'scripts', 'build.ts');
+  const flags = wholePackage ? [] : ['--without-types'];
   // Its report would mix with the output of the program that starts next.
-  const { status } = spawnSync(process.execPath, ['--import', 'tsx', program, '--without-types'], {
+  const { status } = spawnSync(process.execPath, ['--import', 'tsx', program, ...flags], {
     cwd: checkout,
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   if (status !== 0) process.exit(status ?? 1);
 }
 
-function builtKey() {
+/** @param {string} file */
+function builtKey(file) {
   try {
-    return readFileSync(keyFile, 'utf8');
+    return readFileSync(file, 'utf8');
   } catch {
     return null;
   }

@@ -8,6 +8,7 @@ import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { keyFile, packageKeyFile } from '../bin/sources.js';
 import { licensesOf } from './support/licenses.ts';
 import { buildLibraries, buildPrograms } from './support/program-build.ts';
 import { bundleSchemaTypes } from './support/schema-types.ts';
@@ -32,7 +33,8 @@ function buildTypes(): number {
   }
   const { status } = spawnSync(process.execPath, [tsc, '--project', 'tsconfig.build.json'], {
     cwd: checkout,
-    stdio: 'inherit',
+    // Its errors must show when the report of a build is hidden.
+    stdio: ['ignore', process.stderr, 'inherit'],
   });
   bundleSchemaTypes(join(checkout, 'dist'));
   return status ?? 1;
@@ -49,6 +51,7 @@ async function buildAll(): Promise<number> {
   }
   writeFileSync(join(checkout, 'dist', 'licenses.txt'), licensesOf(checkout, [...bundled, ...inputs]));
   if (compiler() !== null) copyClientPackage();
+  if (code === 0) cpSync(keyFile, packageKeyFile);
   return code;
 }
 

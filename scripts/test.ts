@@ -20,8 +20,8 @@ const slowFrom = 1;
 const timeoutMs = 240_000;
 /** Pages in a browser, nodes as services, simulations of many seeds. */
 const long = /^(browser|simulation|ops\/(container|growth|install|proxies|service))\b/;
-/** One packs the checkout, which replaces the programs that other tests start. The other fails if a node gets no CPU for 300 ms. */
-const alone = /^(package\/|cluster\/overload$)/;
+/** Fails if a node gets no CPU for 300 ms. */
+const alone = /^cluster\/overload$/;
 /** These measure the memory of their process. */
 const ownProcess = /^(base\/v8-settings|gateway\/connections\/tls-writes|store\/view)$/;
 /** These run npm. Others need no extra certificates, which cost each process that they start 0.1 s. */
@@ -79,6 +79,7 @@ function report({ name }: BatchFile, result: FileResult): void {
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
 
+if (names.some((name) => name.startsWith('package/'))) buildIfChanged({ wholePackage: true });
 buildIfChanged();
 const directory = await buildTests(
   checkout,

@@ -1,4 +1,5 @@
 /** The packages as people get them: packed, installed into a separate project and used there, in plain Node. */
+
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFile, cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -6,6 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import t from 'tap';
+import { buildIfChanged } from '../../bin/sources.js';
+import { isBuilt } from '../../src/base/package-files.ts';
 import { checkout } from '../harness/built-programs.ts';
 import { freePorts } from '../harness/ports.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
@@ -23,14 +26,12 @@ t.teardown(() => rm(project, { recursive: true, force: true }));
 
 t.before(async () => {
   await writeFile(join(project, 'package.json'), '{ "type": "module" }');
-  // `prepare` builds dist/ first, as after an install.
-  const { stdout } = await run('npm', ['pack', '--silent', '--pack-destination', project], { cwd: checkout });
-  const client = await run(
-    'npm',
-    ['pack', '--silent', '--ignore-scripts', '--workspace', 'packages/client', '--pack-destination', project],
-    { cwd: checkout },
-  );
-  const packed = [stdout, client.stdout].map((text) => `./${text.trim().split('\n').at(-1)}`);
+  // Otherwise the runner has built it, and other tests use the programs.
+  if (!isBuilt) buildIfChanged({ wholePackage: true });
+  const pack = ['pack', '--silent', '--ignore-scripts', '--pack-destination', project];
+  const { stdout } = await run('npm', pack, { cwd: checkout });
+  const client = await run('npm', [...pack, '--workspace', 'packages/client'], { cwd: checkout });
+  const packed = [stdout, client.stdout].map((text) => `./${text.trim()}`);
   // Offline: they bring everything that they need.
   await run('npm', ['install', '--offline', '--no-audit', '--no-fund', ...packed], { cwd: project });
 });

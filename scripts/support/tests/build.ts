@@ -18,7 +18,7 @@ const keptMs = 3_600_000;
  * so that runs do not disturb each other.
  */
 export async function buildTests(checkout: string, files: Readonly<Record<string, string>>): Promise<string> {
-  // Not in dist/, which a test builds anew. Packages are found from below the checkout only.
+  // Not in dist/, which a build removes. Packages are found from below the checkout only.
   const all = join(checkout, '.tap', 'built');
   const directory = join(all, String(process.pid));
   mkdirSync(directory, { recursive: true });
