@@ -11,7 +11,7 @@ COPY container/health.js /opt/conclave/health.js
 # Volumes inherit the owner of the directories that they cover.
 RUN install -d -o node -g node -m 0700 /etc/conclave /var/lib/conclave
 ENV NODE_ENV=production
-# With less than 4 GiB of memory, V8 would collect garbage more often.
+# On a machine with little memory, V8 would otherwise collect garbage more often.
 ENV NODE_OPTIONS=--max-semi-space-size=16
 ENV PATH=/opt/conclave/bin:/usr/local/bin:/usr/bin:/bin
 ENV CONCLAVE_CONFIG=/etc/conclave/cluster.config.json
