@@ -25,6 +25,8 @@ export interface DiskSpace {
   /** Available to this process. */
   readonly freeBytes: number;
   readonly totalBytes: number;
+  /** Absent if the file system has no fixed number. */
+  readonly inodes?: { readonly free: number; readonly total: number };
 }
 
 /** `through`: make each write durable at once. Only a hint: still call `sync`, which is then free. */

@@ -1,5 +1,6 @@
 import type { Clock } from '../base/clock.ts';
 import type { Disk } from '../base/disk.ts';
+import { lacksInodes } from '../base/inodes.ts';
 
 /** How long a measurement is reused. */
 const maxAgeMs = 500;
@@ -26,8 +27,9 @@ export class DiskReserve {
     if (nowMs - this.#checkedMs <= maxAgeMs) return this.#hasFreeSpace;
     this.#checkedMs = nowMs;
     this.#hasFreeSpace = await this.#disk.space().then(
-      ({ freeBytes, totalBytes }) =>
-        freeBytes >= Math.min(this.#reserveBytes, totalBytes * maxReserveFraction),
+      (space) =>
+        space.freeBytes >= Math.min(this.#reserveBytes, space.totalBytes * maxReserveFraction) &&
+        !lacksInodes(space, 'files'),
       () => true,
     );
     return this.#hasFreeSpace;

@@ -62,7 +62,7 @@ function checkupOptions(options: GatewayOptions): OperatorServices['checkup'] {
     storage,
     version: storage.version,
     status: () => engine.status(),
-    missingChunks: () => files.status().missing,
+    chunks: () => files.status(),
     certificates: () => security?.expiries() ?? [],
   };
 }

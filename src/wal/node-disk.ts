@@ -4,6 +4,7 @@ import { dirname, join, normalize } from 'node:path';
 import { assert } from '../base/assert.ts';
 import type { Disk, DiskFile, WriteMode } from '../base/disk.ts';
 import { errorCodeOf } from '../base/system-error.ts';
+import { spaceOf } from './file-system-space.ts';
 
 const FILE_MODE = 0o600;
 const DIRECTORY_MODE = 0o700;
@@ -42,10 +43,7 @@ export function nodeDisk(root: string, nowMs = (): number => performance.now()):
     },
     makeDirectory: (path) => makeDirectory(at(path)),
     syncDirectory: (directory) => syncDirectory(at(directory)),
-    async space() {
-      const { bavail, blocks, bsize } = await files.statfs(root);
-      return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
-    },
+    space: async () => spaceOf(await files.statfs(root)),
     async findDeleted() {
       for (const [file, path] of watched) {
         const isDeleted = file.isOpen && (await file.isDeletedFrom(at(path)));

@@ -1,10 +1,12 @@
 /** A node on a small file system that fills up: it warns in time, refuses writes, and recovers once there is space. */
 import { spawnSync } from 'node:child_process';
+import { mkdirSync, statfsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import t from 'tap';
 import { MIB } from '../../src/base/limits.ts';
+import { connect } from '../../src/client/index.ts';
 import { nodeDisk } from '../../src/wal/node-disk.ts';
 import { httpGet } from '../harness/http-get.ts';
 import { LineClient } from '../harness/line-client.ts';
@@ -18,7 +20,8 @@ t.setTimeout(fileTimeoutMs);
 const root = await mkdtemp(join(tmpdir(), 'conclave-full-disk-'));
 const dataPath = join(root, 'data');
 await mkdir(dataPath);
-const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=64m', 'tmpfs', dataPath]).status === 0;
+const mounted =
+  spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=64m,nr_inodes=1024', 'tmpfs', dataPath]).status === 0;
 let node: NodeProcess | null = null;
 t.teardown(async () => {
   await node?.end('SIGKILL');
@@ -115,6 +118,32 @@ t.test(
     line.close();
   },
 );
+
+t.test('full disk: few inodes stop files first, then writes, then a start', { skip }, async (t) => {
+  const filler = await mkdtemp(join(dataPath, 'inodes-'));
+  const leaveInodes = (free: number): void => {
+    for (let left = statfsSync(dataPath).ffree; left > free; left--)
+      mkdirSync(join(filler, `${free}-${left}`));
+  };
+  const client = connect({ nodes: [{ host: '127.0.0.1', port: httpPort }] });
+  t.teardown(() => client.close());
+  await client.login('ann', 'pw');
+  leaveInodes(100);
+  const file = { name: 'a', type: '', bytes: 1, read: async () => Uint8Array.of(1) };
+  t.match(await client.sendFile('bob', file), { code: 'LOW_SPACE' });
+  t.match(await client.send('bob', 'hi'), { kind: 'receipt' });
+  await client.close();
+  leaveInodes(20);
+  await until('the alarm', patienceMs, async () => (await alarms()).length > 0);
+  t.match((await alarms()).join(), /writes are refused.*low on space \(\d+ inodes and \d+ MiB free\)/);
+  await node?.end('SIGKILL');
+  leaveInodes(0);
+  start();
+  await until('its alarm', patienceMs, async () => (await alarms()).length > 0);
+  t.match(await alarms(), [/^disk: no space \(0 inodes/]);
+  await rm(filler, { recursive: true });
+  await until('it is ready', patienceMs, isReady);
+});
 
 t.test('full disk: a node that waits for free space stops on SIGTERM', { skip }, async (t) => {
   t.strictSame(await node?.end('SIGTERM'), { code: 0, signal: null });

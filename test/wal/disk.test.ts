@@ -2,6 +2,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import t, { type Test } from 'tap';
 import type { Disk } from '../../src/base/disk.ts';
+import { spaceOf } from '../../src/wal/file-system-space.ts';
 import { nodeDisk } from '../../src/wal/node-disk.ts';
 import { MemoryDisk } from '../harness/memory-disk.ts';
 
@@ -171,4 +172,12 @@ t.test('disk: finds an open file that another program has deleted or replaced, a
   t.equal(await disk.findDeleted?.(), 'wal/open');
   fs.writeFileSync(join(root, 'wal/open'), 'a copy');
   t.equal(await disk.findDeleted?.(), 'wal/open');
+});
+
+t.test('disk: space is counted in fragments, and inodes only where their number is fixed', async (t) => {
+  const ext = { type: 0xef53, bsize: 4_096, blocks: 10, bfree: 3, bavail: 2, files: 100, ffree: 0 };
+  const space = { freeBytes: 8_192, totalBytes: 40_960 };
+  t.strictSame(spaceOf(ext), { ...space, inodes: { free: 0, total: 100 } });
+  t.strictSame(spaceOf({ ...ext, type: 0x65735546, bsize: 1_048_576, frsize: 4_096 }), space, 'FUSE');
+  t.strictSame(spaceOf({ ...ext, type: 0x01021994, files: 0 }), space, 'tmpfs without a limit');
 });

@@ -3,6 +3,7 @@ import { adminCommand } from '../../base/package-files.ts';
 import type { Checkup } from '../../gateway/operations/checkup.ts';
 import { unsafeKeyMode } from '../../tls/material.ts';
 import type { NodeStatus } from '../cluster/status-table.ts';
+import { storageFindings } from './storage-findings.ts';
 import { type Finding, good, look, wrong } from './verdicts.ts';
 
 export interface NodeFacts {
@@ -58,8 +59,6 @@ const backupOldMs = 2 * dayMs;
 const skewMs = 1_000;
 /** Sealed requests expire after this time. */
 const skewWrongMs = 30_000;
-const syncSlowMs = 20;
-const syncWrongMs = 200;
 const lagEntries = 10_000;
 const nameHosts = `${adminCommand('keys --renew')} with this file, copy certificate.pem to all nodes, kill -HUP them.`;
 
@@ -211,32 +210,9 @@ function clock({ clockSkewMs }: NodeFacts, about: string): Finding {
 }
 
 function checkupFindings(checkup: Checkup, about: string, { nowMs }: ClusterFacts): readonly Finding[] {
-  const { disk, syncMs, missingChunks, certificates } = checkup;
-  const low = disk.lowBytes ?? 0;
-  const free = `${megabytes(disk.freeBytes)} of ${megabytes(disk.totalBytes)} free`;
-  const diskFull = 'docs/operations.md, "A full disk"';
-  const sync = `${syncMs.median.toFixed(1)} ms median, ${syncMs.slowest.toFixed(1)} ms maximum`;
-  const slow = 'Every message waits for an fsync on a majority. Use a faster or less busy disk.';
   return [
-    disk.freeBytes < low
-      ? wrong('room', about, free, diskFull)
-      : disk.freeBytes < 4 * low
-        ? look('room', about, free, diskFull)
-        : good('room', about, free),
-    syncMs.median > syncWrongMs
-      ? wrong('fsync', about, sync, slow)
-      : syncMs.median > syncSlowMs
-        ? look('fsync', about, sync, slow)
-        : good('fsync', about, sync),
-    missingChunks === 0
-      ? good('files', about, 'complete')
-      : look(
-          'files',
-          about,
-          `${missingChunks} parts are missing`,
-          'They are copied from other nodes, which must run, if this disk has room.',
-        ),
-    ...certificates
+    ...storageFindings(checkup, about),
+    ...checkup.certificates
       .filter(({ notAfterMs, overdueMs = notAfterMs - certificateSoonMs }) => nowMs > overdueMs)
       .map(({ path, notAfterMs, overdueMs }) => {
         const days = Math.floor((notAfterMs - nowMs) / dayMs);
@@ -386,8 +362,4 @@ function amountOf(ms: number): string {
   if (ms < 10_000) return `${Math.round(ms)} ms`;
   if (ms < 600_000) return `${Math.round(ms / 1_000)} s`;
   return ms < 2 * dayMs ? `${(ms / 3_600_000).toFixed(1)} hours` : `${Math.round(ms / dayMs)} days`;
-}
-
-function megabytes(bytes: number): string {
-  return bytes >= 10 * 2 ** 30 ? `${Math.round(bytes / 2 ** 30)} GiB` : `${Math.round(bytes / 2 ** 20)} MiB`;
 }

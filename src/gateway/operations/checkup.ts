@@ -4,7 +4,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { Clock } from '../../base/clock.ts';
 import { codedDisk } from '../../base/coded-disk.ts';
-import type { Disk } from '../../base/disk.ts';
+import type { Disk, DiskSpace } from '../../base/disk.ts';
 import type { EngineStatus } from '../../replication/ports/engine.ts';
 import type { Expiry } from '../../tls/material.ts';
 import type { NodeStorage } from './node-storage.ts';
@@ -15,7 +15,7 @@ export interface CheckupOptions {
   readonly clock: Clock;
   readonly status: () => EngineStatus;
   readonly storage: Pick<NodeStorage, 'log' | 'backups' | 'disk'>;
-  readonly missingChunks: () => number;
+  readonly chunks: () => { readonly missing: number; readonly gone: number };
   readonly certificates: () => readonly Expiry[];
 }
 
@@ -26,16 +26,14 @@ export interface Checkup {
   /** The wall clock. */
   readonly timeMs: number;
   readonly format: number | null;
-  readonly disk: {
-    readonly freeBytes: number;
-    readonly totalBytes: number;
-    readonly lowBytes: number | null;
-  };
+  readonly disk: DiskSpace & { readonly lowBytes: number | null };
   /** Time to write and sync 4 KiB, of seven attempts. */
   readonly syncMs: { readonly median: number; readonly slowest: number };
   readonly logBytes: number;
   readonly memoryBytes: number;
   readonly missingChunks: number;
+  /** Those that no voter has. Older versions omit it. */
+  readonly goneChunks?: number;
   readonly backupFinishedMs: number | null;
   readonly certificates: readonly Expiry[];
 }
@@ -56,7 +54,7 @@ export function addCheckupRoute(scope: FastifyInstance, options: CheckupOptions)
 }
 
 async function checkUp(options: CheckupOptions): Promise<Checkup> {
-  const { node, version, clock, status, storage, missingChunks, certificates } = options;
+  const { node, version, clock, status, storage, chunks, certificates } = options;
   const { log, backups, disk } = storage;
   const { format, storage: figures } = status();
   return {
@@ -69,7 +67,8 @@ async function checkUp(options: CheckupOptions): Promise<Checkup> {
     syncMs: await probe(codedDisk(disk), clock),
     logBytes: log.bytes,
     memoryBytes: process.memoryUsage.rss(),
-    missingChunks: missingChunks(),
+    missingChunks: chunks().missing,
+    goneChunks: chunks().gone,
     backupFinishedMs: backups.finishedMs,
     certificates: certificates(),
   };

@@ -5,7 +5,12 @@ import type { NodeConfig } from '../../base/config.ts';
 import type { Disk } from '../../base/disk.ts';
 import { MIB } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
-import { type DiskSpaceLimits, levelOf, scaleLimits } from '../../replication/storage/disk-space.ts';
+import {
+  type DiskSpaceLimits,
+  inodeShortage,
+  levelOf,
+  scaleLimits,
+} from '../../replication/storage/disk-space.ts';
 import type { Material } from '../../tls/material.ts';
 import type { MaterialSource } from '../../tls/transport-security.ts';
 import { portError } from '../connections/listen.ts';
@@ -57,6 +62,9 @@ export async function waitForDiskSpace(options: DiskSpaceWaitOptions): Promise<b
 async function findAlarm({ disk, settings }: DiskSpaceWaitOptions): Promise<string | null> {
   const space = await disk.space();
   if (levelOf(space, settings, 'none') !== 'none') return null;
+  const shortage = inodeShortage(space, 'reserve');
+  if (shortage !== null)
+    return `disk: no space (${shortage}): this node does not take part until there are more`;
   const freeMib = Math.floor(space.freeBytes / MIB);
   const neededMib = Math.ceil((scaleLimits(space, settings).reserveBytes * 1.25) / MIB);
   return `disk: no space (${freeMib} MiB free): this node does not take part until there are ${neededMib} MiB`;

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import { defaultSettings } from '../../base/config.ts';
 import type { Disk, DiskSpace } from '../../base/disk.ts';
+import { lacksInodes } from '../../base/inodes.ts';
 import { MIB } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { MemberId } from '../../raft/index.ts';
@@ -32,12 +33,19 @@ export function scaleLimits({ totalBytes }: DiskSpace, limits: DiskSpaceLimits):
 }
 
 export function levelOf(space: DiskSpace, limits: DiskSpaceLimits, previous: DiskSpaceLevel): DiskSpaceLevel {
-  const { lowBytes, reserveBytes } = scaleLimits(space, limits);
-  const { freeBytes } = space;
-  const isBelow = (limitBytes: number, isRecovering: boolean): boolean =>
-    freeBytes < limitBytes * (isRecovering ? RECOVERY_FACTOR : 1);
-  if (isBelow(reserveBytes, previous === 'none')) return 'none';
-  return isBelow(lowBytes, previous !== 'ample') ? 'low' : 'ample';
+  const bytes = scaleLimits(space, limits);
+  const isBelow = (mark: 'low' | 'reserve', isRecovering: boolean): boolean => {
+    const factor = isRecovering ? RECOVERY_FACTOR : 1;
+    return space.freeBytes < factor * bytes[`${mark}Bytes`] || lacksInodes(space, mark, factor);
+  };
+  if (isBelow('reserve', previous === 'none')) return 'none';
+  return isBelow('low', previous !== 'ample') ? 'low' : 'ample';
+}
+
+/** For an alarm; null if there are enough inodes to leave that mark. */
+export function inodeShortage(space: DiskSpace | null, mark: 'low' | 'reserve'): string | null {
+  if (space === null || !lacksInodes(space, mark, RECOVERY_FACTOR)) return null;
+  return `${space.inodes?.free} inodes and ${inMib(space.freeBytes)} free`;
 }
 
 type MonitoredDisk = Pick<Disk, 'space' | 'findDeleted'>;
@@ -118,7 +126,9 @@ export class DiskSpaceMonitor {
     if (this.#deletedPath !== null) return [deletionAlarm(this.#deletedPath), ...alarms];
     const { freeSpace } = this;
     if (freeSpace === null || this.#level === 'ample') return alarms;
-    const figures = `${inMib(freeSpace.freeBytes)} free, mark ${inMib(freeSpace.lowBytes)}`;
+    const figures =
+      inodeShortage(this.#space, 'low') ??
+      `${inMib(freeSpace.freeBytes)} free, mark ${inMib(freeSpace.lowBytes)}`;
     const effect = this.#level === 'none' ? 'takes no entries' : 'gives up leading';
     return [...alarms, `disk: low on space (${figures}): until there is room this node ${effect}`];
   }
@@ -135,7 +145,10 @@ export class DiskSpaceMonitor {
     const isLow = this.#level !== 'ample';
     this.setLow(self, isLow);
     if (this.#level !== previous) {
-      logger.warn({ level: this.#level, ...this.freeSpace }, 'disk space level changed');
+      logger.warn(
+        { level: this.#level, ...this.freeSpace, freeInodes: this.#space?.inodes?.free },
+        'disk space level changed',
+      );
       report(isLow);
     }
     if (isLow && isLeader()) transferLeader((member) => !this.#lowMembers.has(member));

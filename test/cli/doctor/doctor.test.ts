@@ -94,6 +94,16 @@ t.test('doctor: reports each problem with a verdict and a remedy', async (t) => 
     ['alarm', withNode(1, { status: { ...status(1), alarms: ['disk: low'] } }), ['alarms, node 1: wrong']],
     ['low disk space', withCheckup({ disk: { ...disk, freeBytes: 300e6 } }), ['room, node 1: look']],
     ['no disk space', withCheckup({ disk: { ...disk, freeBytes: 100e6 } }), ['room, node 1: wrong']],
+    [
+      'few inodes',
+      withCheckup({ disk: { ...disk, inodes: { free: 3_000, total: 1e6 } } }),
+      ['room, node 1: look'],
+    ],
+    [
+      'no inodes',
+      withCheckup({ disk: { ...disk, inodes: { free: 300, total: 1e6 } } }),
+      ['room, node 1: wrong'],
+    ],
     ['slow fsync', withCheckup({ syncMs: { median: 50, slowest: 90 } }), ['fsync, node 1: look']],
     ['very slow fsync', withCheckup({ syncMs: { median: 500, slowest: 900 } }), ['fsync, node 1: wrong']],
     ['failed write', withNode(3, { checkup: null, diskFailure: 'ENOSPC' }), ['fsync, node 3: wrong']],

@@ -169,3 +169,14 @@ t.test(
     await cluster.stopAll();
   },
 );
+
+t.test('disk space: few free inodes count like few bytes', async (t) => {
+  const at = (free: number, before: 'ample' | 'low' | 'none', total = 1e6): string =>
+    levelOf({ freeBytes: TOTAL, totalBytes: TOTAL, inodes: { free, total } }, defaultSettings.disk, before);
+  t.same(
+    [at(512, 'ample'), at(511, 'ample'), at(600, 'low'), at(640, 'low')],
+    ['ample', 'low', 'low', 'ample'],
+  );
+  t.same([at(127, 'low'), at(150, 'none'), at(160, 'none')], ['none', 'none', 'low']);
+  t.equal(at(100, 'ample', 1_000), 'ample');
+});
