@@ -59,20 +59,21 @@ export class NodeCalls {
 
   /** Repeats the call until a node accepts it, so it must be idempotent. Rejects with `CallRefused`. */
   async call(call: Call): Promise<HttpAnswer> {
+    let cause: string = errorTable.UNAVAILABLE.text;
     for (;;) {
       const answer = await (this.#hasSucceeded ? this.#try(this.#address(), call) : this.#hedge(call));
-      if (answer !== null) {
-        const refusal = refusalIn(answer);
-        if (refusal === null) {
-          this.#succeededMs = this.#options.clock.monotonicMs();
-          this.#hasSucceeded = true;
-          this.#failures = 0;
-          this.#fullDisks = 0;
-          return answer;
-        }
-        if (!errorTable[refusal.code].retry || this.#isEveryDiskFull(refusal)) throw refusal;
+      const refusal = answer && refusalIn(answer);
+      if (answer !== null && refusal === null) {
+        this.#succeededMs = this.#options.clock.monotonicMs();
+        this.#hasSucceeded = true;
+        this.#failures = 0;
+        this.#fullDisks = 0;
+        return answer;
       }
-      await this.#moveOn();
+      if (refusal !== null && (!errorTable[refusal.code].retry || this.#isEveryDiskFull(refusal)))
+        throw refusal;
+      cause = refusal?.message ?? cause;
+      await this.#moveOn(cause);
     }
   }
 
@@ -136,12 +137,10 @@ export class NodeCalls {
     return this.#current;
   }
 
-  async #moveOn(): Promise<void> {
+  async #moveOn(cause: string): Promise<void> {
     const { clock, random, addresses, giveUpMs, isClosed } = this.#options;
     if (isClosed()) throw new CallRefused('UNAVAILABLE', 'The client is closed.');
-    if (clock.monotonicMs() - this.#succeededMs > giveUpMs) {
-      throw new CallRefused('UNAVAILABLE', errorTable.UNAVAILABLE.text);
-    }
+    if (clock.monotonicMs() - this.#succeededMs > giveUpMs) throw new CallRefused('UNAVAILABLE', cause);
     if (this.#current !== null) this.#failures += 1;
     this.useNextNode();
     const rounds = Math.floor(this.#failures / Math.max(1, addresses().length));

@@ -63,6 +63,7 @@ export class Files {
   readonly holdings: ClusterHoldings;
   readonly reader: ChunkReader;
   readonly #self: number;
+  readonly #logger: Logger;
   readonly #store: ChunkStore;
   readonly #requests: PeerRequests;
   readonly #handler: RequestHandler;
@@ -83,6 +84,7 @@ export class Files {
     const { roots, peers, clock, random, logger } = options;
     const requests = new PeerRequests(peers, clock);
     this.#self = peers.self;
+    this.#logger = logger;
     this.#store = store;
     this.#requests = requests;
     const onFetched = (count: number): void => {
@@ -148,6 +150,11 @@ export class Files {
     return this.#readiness.hasEverything(node);
   }
 
+  /** Whether no voter had this chunk when all were last asked. */
+  isGone(address: ChunkAddress): boolean {
+    return this.#sync.isGone(address);
+  }
+
   /** Prevents the removal of chunks until the returned function is called, for readers of an earlier state. */
   hold(): () => void {
     return this.#collector.hold();
@@ -173,6 +180,7 @@ export class Files {
   /** The store removed a damaged chunk. */
   lost(address: ChunkAddress): void {
     this.#damaged += 1;
+    this.#logger.warn({ address }, 'a chunk is damaged or missing on this disk, and is fetched again');
     this.#sync.lost(address);
     this.#rounds.sync.wake();
   }

@@ -64,6 +64,10 @@ export class Sync {
     return this.#gone.size;
   }
 
+  isGone(address: ChunkAddress): boolean {
+    return this.#gone.has(address) && !this.#options.store.has(address);
+  }
+
   /** The next round fetches a chunk that was lost. */
   lost(address: ChunkAddress): void {
     this.#options.inventory.lost(address);

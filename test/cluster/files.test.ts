@@ -1,5 +1,6 @@
 /** Files on a cluster: while the leader is killed, for a node with a wiped disk, and with damaged chunks. */
 import { createHash, randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
@@ -8,6 +9,7 @@ import { chunkBytes, chunkCount } from '../../src/protocol/manifest.ts';
 import type { FileEntry, MessageEntry } from '../../src/protocol/requests.ts';
 import { RealCluster, type RealNode } from '../harness/real-cluster.ts';
 import { until } from '../harness/until.ts';
+import { runAdmin } from './support/admin.ts';
 import { fileTimeoutMs } from './support/file-timeout.ts';
 
 t.setTimeout(fileTimeoutMs);
@@ -113,4 +115,23 @@ t.test('file: nodes with missing or damaged chunks serve it and repair themselve
       (await metric(damaged, 'conclave_file_chunks')) === chunks &&
       (await metric(damaged, 'conclave_file_chunks_missing')) === 0,
   );
+});
+
+t.test('file: one that all nodes have lost is reported, and sending it again restores it', async (t) => {
+  const file = got[0]?.file;
+  if (file === undefined) throw new Error('no file');
+  const address = hash(content.subarray(chunkBytes, 2 * chunkBytes));
+  for (const { id } of cluster.nodes)
+    rmSync(join(cluster.dataPath(id), 'files', address.slice(0, 2), address));
+  t.match(await bob.fetchFile(file, async () => undefined), { code: 'UNKNOWN_FILE', text: /is lost/ });
+  const node = cluster.node(1);
+  await until('node 1 knows', waitMs, async () => (await metric(node, 'conclave_file_chunks_gone')) === 1);
+  const headers = { authorization: `Bearer ${bob.session.id}.${bob.session.secret}` };
+  const answer = await fetch(`http://${node.host}:${node.httpPort}/api/v1/files/${file.id}`, { headers });
+  t.match(await answer.json(), { status: 404, detail: /is lost/ });
+  t.equal(answer.headers.get('content-disposition'), null, 'the error is not saved as the file');
+  t.match((await runAdmin(cluster, 'doctor')).text, /1 parts are on no node/);
+  t.match(cluster.report(1), address, 'the log names the chunk');
+  t.match(await ann.sendFile('bob', source(content)), { kind: 'receipt' });
+  t.match(await bob.fetchFile(file, async () => undefined), { kind: 'fetched' });
 });

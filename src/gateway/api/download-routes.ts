@@ -1,5 +1,4 @@
 /** `/api/v1/files/:id`: a file, or a range of it, to whoever is in its conversation. */
-import { Readable } from 'node:stream';
 import { type Static, Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { CodedError } from '../../base/errors.ts';
@@ -11,6 +10,7 @@ import type { Downloads } from '../files/downloads.ts';
 import { ConcurrencyLimit } from '../http/concurrency-limit.ts';
 import { describe, type Operation } from '../http/operation.ts';
 import { sendProblem } from '../http/problems.ts';
+import { startedStream } from '../http/started-stream.ts';
 import { parseRange } from './byte-range.ts';
 
 export interface DownloadRoutesOptions {
@@ -50,19 +50,16 @@ export function addDownloadRoutes(scope: FastifyInstance, options: DownloadRoute
 
   const send = async (request: FastifyRequest<FileRoute>, reply: FastifyReply): Promise<FastifyReply> => {
     const file = await downloads.describe(accountOf(request), request.params.id);
-    setHeaders(reply, file);
     const range = rangeOf(request, file);
     if (range === 'unsatisfiable') {
       void reply.header('content-range', `bytes */${file.bytes}`);
       return sendProblem(reply, 'BAD_REQUEST', 'The range lies behind the end of the file.', 416);
     }
     const { from, to } = range ?? { from: 0, to: file.bytes };
+    const body = request.method === 'HEAD' ? undefined : await startedStream(downloads.range(file, from, to));
+    setHeaders(reply, file);
     if (range !== null) void reply.code(206).header('content-range', `bytes ${from}-${to - 1}/${file.bytes}`);
-    void reply.header('content-length', to - from);
-    if (request.method === 'HEAD') return reply.send();
-    return reply.send(
-      Readable.from(downloads.range(file, from, to), { objectMode: false, highWaterMark: 1 }),
-    );
+    return reply.header('content-length', to - from).send(body);
   };
   scope.get<FileRoute>(
     `${prefix}/:id`,

@@ -7,6 +7,7 @@ import type { FileDescription, FileId } from '../../chat/vocabulary/file-types.t
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Files } from '../../files/files.ts';
+import { type ChunkAddress, chunkBytes } from '../../protocol/manifest.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import { throttled } from './throttle.ts';
 
@@ -38,10 +39,15 @@ export class Downloads {
     return body.file;
   }
 
-  /** Bytes [from, to), throttled. Rejects with UNAVAILABLE when no reachable node has a part. */
+  /** Bytes [from, to), throttled. Rejects with UNAVAILABLE when no reachable node has a part, and with UNKNOWN_FILE when it is lost. */
   async *range(file: FileDescription, from: number, to: number): AsyncGenerator<Uint8Array> {
     const { files, clock } = this.#options;
-    const pieces = files.reader.range(await files.reader.manifest(file.manifest), from, to);
+    await this.#refuseIfLost([file.manifest]);
+    const manifest = await files.reader.manifest(file.manifest);
+    await this.#refuseIfLost(
+      manifest.chunks.slice(Math.floor(from / chunkBytes), Math.ceil(to / chunkBytes)),
+    );
+    const pieces = files.reader.range(manifest, from, to);
     try {
       for (;;) {
         const piece = await throttled(clock, () => pieces.next());
@@ -54,7 +60,16 @@ export class Downloads {
   }
 
   /** The encoded list of chunk hashes, with which a client verifies each chunk. */
-  manifest(file: FileDescription): Promise<Uint8Array> {
-    return this.#options.files.reader.read(file.manifest);
+  async manifest(file: FileDescription): Promise<Uint8Array> {
+    await this.#refuseIfLost([file.manifest]);
+    return await this.#options.files.reader.read(file.manifest);
+  }
+
+  /** Asks the other nodes once more, since the file may have been sent again. */
+  async #refuseIfLost(addresses: readonly ChunkAddress[]): Promise<void> {
+    const { files } = this.#options;
+    const gone = addresses.find((address) => files.isGone(address));
+    if (gone === undefined || (await files.reader.find(gone)) !== null) return;
+    throw new CodedError('UNKNOWN_FILE', 'A part of this file is lost. Ask its sender to send it again.');
   }
 }

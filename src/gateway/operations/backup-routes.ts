@@ -1,9 +1,9 @@
 /** `/admin/backup`, for operators: streams the records of a backup, which `npm run admin` encrypts. */
-import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { backupRecords } from '../../backup/source.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
+import { startedStream } from '../http/started-stream.ts';
 
 /** A client that accepts nothing for this long is disconnected: it holds up other backups and the removal of files. */
 const defaultStallMs = 10 * 60_000;
@@ -35,24 +35,11 @@ export function addBackupRoutes(
   }
   const actionOf = () => ({ action: 'backup', subject: '' });
   scope.get('/admin/backup', { config: { actionOf } }, async (_request, reply) => {
-    const records = exclusively();
     // The backup includes every change that was acknowledged before the request.
     await barrier();
-    // Errors at the start become an error reply rather than a broken stream.
-    const first = await records.next();
-    const stream = Readable.from(first.done === true ? [] : following(first.value, records));
-    // Releases the snapshot of the state even if the client read nothing.
-    stream.once('close', () => void records.return());
+    const stream = await startedStream(exclusively());
     stream.on('error', (error) => logger.warn({ cause: error.message }, 'a backup ended early'));
     reply.raw.setTimeout(stallMs, () => reply.raw.destroy());
     return reply.type('application/octet-stream').send(stream);
   });
-}
-
-async function* following(
-  first: Uint8Array,
-  rest: AsyncGenerator<Uint8Array, void, undefined>,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  yield first;
-  yield* rest;
 }
