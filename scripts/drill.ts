@@ -7,11 +7,13 @@ import { randomInt } from 'node:crypto';
 import { CodedError } from '../src/base/errors.ts';
 import { programCommand } from '../src/base/package-files.ts';
 import type { Arguments, Program } from '../src/cli/program/arguments.ts';
+import { type FileSystem, fileSystems, lackingFor } from '../test/harness/disk-image.ts';
 import { runDamage } from '../test/harness/drill/damage/damage-drill.ts';
 import { type Hanging, runDrill } from '../test/harness/drill/drill.ts';
 import { runFile } from '../test/harness/drill/file.ts';
 import { membersDrillSize, runMembers } from '../test/harness/drill/members.ts';
 import { runMix } from '../test/harness/drill/mix/mix-drill.ts';
+import { powerCutConfig, runPowerCuts } from '../test/harness/drill/power-cuts.ts';
 import { runRolling } from '../test/harness/drill/rolling.ts';
 import { runTransfers } from '../test/harness/drill/transfers.ts';
 import type { RealCluster, RealClusterOptions } from '../test/harness/real-cluster.ts';
@@ -34,6 +36,12 @@ const program: Program = {
     { name: 'changes', value: 'N', help: 'with --members: how many changes (default 50)' },
     { name: 'damage', value: 'N', help: 'instead: damage the files of a stopped node at N random positions' },
     { name: 'file', value: 'MIB', help: 'instead: send a file of that size and kill the leader meanwhile' },
+    {
+      name: 'power-cuts',
+      value: 'N',
+      help: 'instead: all nodes lose their unsynced writes N times; needs root',
+    },
+    { name: 'file-system', value: 'NAME', help: 'with --power-cuts: ext4 (default), xfs or btrfs' },
     { name: 'tls', help: 'TLS on every port' },
     { name: 'production', help: 'the profile "production": TLS, and its limits for each address' },
     {
@@ -60,6 +68,7 @@ const { numbers, args, json } = readCommandLine(program, (given) => ({
     transfers: given.integer('transfers', 1, 1_000) ?? null,
     damage: given.integer('damage', 1, 1_000_000) ?? null,
     file: given.integer('file', 1, 16_000) ?? null,
+    powerCuts: powerCutsOf(given),
     rounds: given.integer('rounds', 1, 100) ?? 3,
     changes: given.integer('changes', 1, 1_000) ?? 50,
     roundTripMs: roundTripOf(given),
@@ -86,8 +95,33 @@ function nodesOf(text: string, flag: string | undefined): number {
 
 function hangingOf(given: Arguments): Hanging {
   if (!given.has('hang-disk')) return given.has('hang') ? 'process' : null;
-  const other = firstGiven(given, [
+  refuseOtherFaults(given, 'hang-disk');
+  return 'disk';
+}
+
+function powerCutsOf(given: Arguments): { readonly cuts: number; readonly fileSystem: FileSystem } | null {
+  const cuts = given.integer('power-cuts', 1, 200);
+  const name = given.text('file-system');
+  if (cuts === undefined && name !== undefined)
+    throw new CodedError('USAGE', '--file-system needs --power-cuts');
+  if (cuts === undefined) return null;
+  refuseOtherFaults(given, 'power-cuts');
+  const fileSystem = name ?? 'ext4';
+  if (!isFileSystem(fileSystem))
+    throw new CodedError('USAGE', `--file-system must be ext4 or xfs or btrfs, not "${name}"`);
+  const lacking = lackingFor(fileSystem);
+  if (lacking !== null) throw new CodedError('USAGE', `--power-cuts needs ${lacking}`);
+  return { cuts, fileSystem };
+}
+
+function isFileSystem(name: string): name is FileSystem {
+  return Object.hasOwn(fileSystems, name);
+}
+
+function refuseOtherFaults(given: Arguments, flag: string): void {
+  const faults = [
     'hang',
+    'hang-disk',
     'hand-overs',
     'transfers',
     'rolling',
@@ -95,9 +129,12 @@ function hangingOf(given: Arguments): Hanging {
     'members',
     'damage',
     'file',
-  ]);
-  if (other !== undefined) throw new CodedError('USAGE', `--hang-disk and --${other} exclude each other`);
-  return 'disk';
+  ];
+  const other = firstGiven(
+    given,
+    faults.filter((fault) => fault !== flag),
+  );
+  if (other !== undefined) throw new CodedError('USAGE', `--${flag} and --${other} exclude each other`);
 }
 
 function roundTripOf(given: Arguments): number {
@@ -149,6 +186,15 @@ function kindOf(): DrillKind {
   if (numbers.transfers !== null) {
     const plan = { ...options, transfers: numbers.transfers };
     return { what: `${plan.transfers} transfers`, cluster: { nodes }, run: (at) => runTransfers(at, plan) };
+  }
+  if (numbers.powerCuts !== null) {
+    const { cuts, fileSystem } = numbers.powerCuts;
+    const run = (at: RealCluster) => runPowerCuts(at, { ...options, cuts });
+    return {
+      what: `${cuts} power cuts on ${fileSystem}`,
+      cluster: { nodes, fileSystem, config: powerCutConfig },
+      run,
+    };
   }
   if (numbers.file !== null) {
     const mebibytes = numbers.file;

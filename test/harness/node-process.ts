@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { youngGenerationFlag } from '../../src/base/v8-settings.ts';
 import { checkout, programArguments } from './built-programs.ts';
 
@@ -87,6 +88,16 @@ export class NodeProcess {
     const exit = await this.exited;
     clearTimeout(timer);
     return exit;
+  }
+
+  /** Its children would otherwise close their files cleanly. Linux only. */
+  killWithChildren(): Promise<Exit> {
+    if (this.#exit !== null) return this.exited;
+    // A stopped parent reaps no child, so the ids stay valid.
+    this.signal('SIGSTOP');
+    for (const pid of readFileSync(`/proc/${this.pid}/task/${this.pid}/children`, 'utf8').match(/\d+/g) ?? [])
+      process.kill(Number(pid), 'SIGKILL');
+    return this.end('SIGKILL');
   }
 
   async #watch(): Promise<Exit> {

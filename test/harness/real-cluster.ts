@@ -6,6 +6,7 @@ import { loadClusterKey } from '../../src/replication/transport/cluster-key.ts';
 import { keyFiles } from '../../src/tls/key-directory.ts';
 import { makeKeys } from '../../src/tls/key-maker.ts';
 import { plainTrust, type Trust, trustKeys } from '../../src/tls/trust.ts';
+import { DiskImage, type FileSystem } from './disk-image.ts';
 import { preloadArguments } from './hanging-disk.ts';
 import { type HttpAnswer, httpGet } from './http-get.ts';
 import { type Exit, NodeProcess } from './node-process.ts';
@@ -38,6 +39,8 @@ export interface RealClusterOptions {
   readonly proxied?: boolean;
   /** Allows `setDiskHanging`. */
   readonly disksCanHang?: boolean;
+  /** Gives each node a file system of its own: see `disks`. */
+  readonly fileSystem?: FileSystem;
   /** Creates keys and uses TLS on every port. */
   readonly tls?: boolean;
   /** Further keys of the configuration file, such as `compaction`. */
@@ -88,6 +91,8 @@ export class RealCluster {
   readonly #disksCanHang: boolean;
   /** Nodes that run another version, with the directory of its programs. */
   readonly programs = new Map<number, string>();
+  /** Empty without the option `fileSystem`. */
+  readonly disks: DiskImage[] = [];
   readonly #running = new Map<number, NodeProcess>();
   readonly #onExit = (): void => {
     for (const node of this.#running.values()) node.signal('SIGKILL');
@@ -131,6 +136,7 @@ export class RealCluster {
       logLevel,
     );
     await cluster.list(listed);
+    if (options.fileSystem !== undefined) await cluster.#mountDisks(options.fileSystem);
     return cluster;
   }
 
@@ -299,8 +305,19 @@ export class RealCluster {
   async dispose(options: { readonly keep?: boolean } = {}): Promise<void> {
     await Promise.all(this.runningIds.map((id) => this.end(id, 'SIGKILL')));
     await this.proxy?.close();
+    for (const disk of this.disks) await disk.close();
     process.removeListener('exit', this.#onExit);
     if (options.keep !== true) await rm(this.root, { recursive: true, force: true });
+  }
+
+  async #mountDisks(fileSystem: FileSystem): Promise<void> {
+    try {
+      for (const { id } of this.allNodes)
+        this.disks.push(await DiskImage.create(this.dataPath(id), fileSystem));
+    } catch (error) {
+      await this.dispose();
+      throw error;
+    }
   }
 
   #endedWith(code: number): boolean {

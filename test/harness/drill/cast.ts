@@ -167,7 +167,7 @@ export interface WholeConversation {
   readonly last: number;
 }
 
-function must(reply: Reply, what: string): Success {
+export function must(reply: Reply, what: string): Success {
   if (reply.kind === 'receipt') return reply.value;
   throw new Error(`${what}: ${reply.kind === 'rejection' ? `${reply.code}: ` : ''}${reply.text}`);
 }
