@@ -15,7 +15,7 @@ export interface Disk {
   syncDirectory(directory: string): Promise<void>;
   /** Space of the file system with the data directory. */
   space(): Promise<DiskSpace>;
-  /** The path of a file that is open in mode `through` and that another program has deleted, or null. Writes to it succeed, and are lost. */
+  /** The path of a file that is open in mode `through` and that another program has deleted or emptied, or null. Writes to it succeed, and are lost. */
   findDeleted?(): Promise<string | null>;
   /** Opens a file for writing, and creates it if absent. */
   open(path: string, mode?: WriteMode): Promise<DiskFile>;

@@ -11,6 +11,7 @@ const DIRECTORY_MODE = 0o700;
 /** A write blocks the thread only after `FAST_WRITES` in a row took at most `FAST_WRITE_MS` each. */
 const FAST_WRITE_MS = 20;
 const FAST_WRITES = 16;
+const HEAD_BYTES = 16;
 
 /** The file system below `root` as a `Disk`. Writes use callbacks, which are faster than promises. */
 export function nodeDisk(root: string, nowMs = (): number => performance.now()): Disk {
@@ -46,7 +47,7 @@ export function nodeDisk(root: string, nowMs = (): number => performance.now()):
     space: async () => spaceOf(await files.statfs(root)),
     async findDeleted() {
       for (const [file, path] of watched) {
-        const isDeleted = file.isOpen && (await file.isDeletedFrom(at(path)));
+        const isDeleted = file.isOpen && ((await file.isDeletedFrom(at(path))) || (await file.isEmptied()));
         // It may have been closed or removed meanwhile.
         if (!file.isOpen) watched.delete(file);
         else if (isDeleted && watched.has(file)) return path;
@@ -133,6 +134,8 @@ class NodeFile implements DiskFile {
   #unsynced = false;
   /** Writes since the last slow one. */
   #fastWrites = 0;
+  /** Its first bytes were seen, and were not all zero. */
+  #hadContent = false;
 
   constructor(descriptor: number, isSynchronous: boolean, nowMs: () => number) {
     this.#descriptor = descriptor;
@@ -174,6 +177,7 @@ class NodeFile implements DiskFile {
 
   truncate(bytes: number): Promise<void> {
     this.#unsynced = true;
+    this.#hadContent = false;
     return new Promise((resolve, reject) => {
       fs.ftruncate(this.#descriptor, bytes, (error) => (error ? reject(error) : resolve()));
     });
@@ -186,6 +190,16 @@ class NodeFile implements DiskFile {
     );
     // A file system that does not count links reports none for the path either.
     return hasNoLink && (await files.stat(path).catch(ifAbsent(null)))?.nlink !== 0;
+  }
+
+  /** As by log rotation. The next write restores the size, but leaves zeros before it. False if that is not known. */
+  async isEmptied(): Promise<boolean> {
+    if (!this.isOpen) return false;
+    const head = new Uint8Array(HEAD_BYTES);
+    const error = await new Promise((resolve) => fs.read(this.#descriptor, head, 0, HEAD_BYTES, 0, resolve));
+    const hasContent = head.some((byte) => byte !== 0);
+    this.#hadContent ||= hasContent;
+    return error === null && this.#hadContent && !hasContent;
   }
 
   close(): Promise<void> {

@@ -181,3 +181,18 @@ t.test('disk: space is counted in fragments, and inodes only where their number 
   t.strictSame(spaceOf({ ...ext, type: 0x65735546, bsize: 1_048_576, frsize: 4_096 }), space, 'FUSE');
   t.strictSame(spaceOf({ ...ext, type: 0x01021994, files: 0 }), space, 'tmpfs without a limit');
 });
+
+t.test('disk: finds an open file that another program has emptied, also after further writes', async (t) => {
+  const root = t.testdir();
+  const disk = nodeDisk(root);
+  const file = await disk.open('log', 'through');
+  t.teardown(() => file.close());
+  await file.write(new Uint8Array(100), 0);
+  t.equal(await disk.findDeleted?.(), null, 'preallocated');
+  await file.write(bytes('header'), 0);
+  t.equal(await disk.findDeleted?.(), null);
+  fs.truncateSync(join(root, 'log'));
+  t.equal(await disk.findDeleted?.(), 'log');
+  await file.write(bytes('entry'), 200);
+  t.equal(await disk.findDeleted?.(), 'log');
+});

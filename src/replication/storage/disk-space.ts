@@ -163,7 +163,7 @@ export class DiskSpaceMonitor {
 }
 
 function deletionAlarm(path: string): string {
-  return `disk: another program has deleted ${path}: this node takes no new entries. Make a backup before you stop it`;
+  return `disk: another program has deleted ${path} or its content: this node takes no new entries. Make a backup before you stop it`;
 }
 
 function inMib(bytes: number): string {
