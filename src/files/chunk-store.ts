@@ -44,6 +44,7 @@ export class ChunkStore {
   readonly #writes = new Semaphore(maxWrites, maxWaitingWrites);
   /** The latest pending change of each address. */
   readonly #changing = new Map<ChunkAddress, Promise<void>>();
+  #relisting: Promise<void> | null = null;
 
   private constructor(options: ChunkStoreOptions, held: PackedMap, directories: Set<string>) {
     this.#options = options;
@@ -101,11 +102,12 @@ export class ChunkStore {
     return this.#change(address, async () => {
       if (this.has(address)) return;
       if (!(await this.hasFreeSpace())) throw new CodedError('LOW_SPACE');
-      await this.#write(address, content).catch((error: unknown) => {
+      await this.#write(address, content).catch(async (error: unknown) => {
         if (errorCodeOf(error) !== 'ENOENT') throw error;
         // Another program has deleted the directory.
+        await this.#relist();
         this.#directories.delete(directoryOf(address));
-        return this.#write(address, content);
+        await this.#write(address, content);
       });
       this.#held.set(address, noValue);
     });
@@ -122,14 +124,38 @@ export class ChunkStore {
 
   /** Null if the chunk is missing. A damaged chunk is removed, so that it is fetched again. */
   async read(address: ChunkAddress): Promise<Uint8Array | null> {
+    // After reading a manifest, callers ask which of its chunks are held.
+    if (this.#relisting !== null) await this.#relisting;
     if (!this.has(address)) return null;
-    const content = await this.#options.disk.read(pathOf(address)).catch(nullIfUnreadable);
-    if (content !== null && addressOf(content) === address) return content;
+    const content = await this.#options.disk.read(pathOf(address)).catch(ifUnreadable);
+    if (content instanceof Uint8Array && addressOf(content) === address) return content;
     // The chunk was removed while it was read.
     if (!this.has(address)) return null;
     await this.remove(address);
     this.#options.onLost(address);
+    if (content === null) await this.#relist();
     return null;
+  }
+
+  /** A program that has deleted one chunk has probably deleted more. An upload must not count those as stored. */
+  #relist(): Promise<void> {
+    this.#relisting ??= this.#forgetDeleted().finally(() => {
+      this.#relisting = null;
+    });
+    return this.#relisting;
+  }
+
+  async #forgetDeleted(): Promise<void> {
+    const { disk, onLost } = this.#options;
+    for (const directory of [...this.#directories]) {
+      const expected = Array.from(this.#held.entries(directory), ([address]) => address);
+      const names = new Set(await disk.list(`${root}/${directory}`).catch(() => expected));
+      for (const address of expected) {
+        if (names.has(address) || !this.has(address)) continue;
+        this.#held.delete(address);
+        onLost(address);
+      }
+    }
   }
 
   /** `has` returns false at once, before the file is removed. */
@@ -155,9 +181,9 @@ export class ChunkStore {
   }
 }
 
-/** Treats a read error of the disk like a missing chunk. */
-function nullIfUnreadable(error: unknown): null {
-  if (errorCodeOf(error) === 'EIO') return null;
+/** Treats a read error of the disk like a damaged chunk. */
+function ifUnreadable(error: unknown): 'unreadable' {
+  if (errorCodeOf(error) === 'EIO') return 'unreadable';
   throw error;
 }
 

@@ -47,6 +47,8 @@ export interface FilesStatus {
 
 /** Delays the first scrub after a restart. */
 const scrubDelayMs = 30_000;
+/** After this many lost chunks, only one in as many is logged. */
+const loggedLosses = 100;
 
 export async function openFiles(options: FilesOptions): Promise<Files> {
   let files: Files | null = null;
@@ -180,7 +182,8 @@ export class Files {
   /** The store removed a damaged chunk. */
   lost(address: ChunkAddress): void {
     this.#damaged += 1;
-    this.#logger.warn({ address }, 'a chunk is damaged or missing on this disk, and is fetched again');
+    if (this.#damaged <= loggedLosses || this.#damaged % loggedLosses === 0)
+      this.#logger.warn({ address, total: this.#damaged }, 'a chunk is damaged or missing on this disk');
     this.#sync.lost(address);
     this.#rounds.sync.wake();
   }

@@ -294,6 +294,17 @@ t.test(
   },
 );
 
+t.test('client files: a transfer that gives up reports the last refusal', async (t) => {
+  const body = Buffer.from(JSON.stringify({ code: 'UNAVAILABLE', detail: 'too few disks' }));
+  const files = { http: { call: async () => ({ status: 503, body }) }, digest: systemDigest };
+  const client = connect({ nodes: addresses, files, giveUpMs: 50 });
+  t.teardown(() => client.close());
+  t.match(await client.sendFile('bob', source(Uint8Array.of(1))), {
+    code: 'UNAVAILABLE',
+    text: 'too few disks',
+  });
+});
+
 t.test('client files: a file sent from disk is saved unchanged under an unused name', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'conclave-files-'));
   t.teardown(() => rm(directory, { recursive: true }));

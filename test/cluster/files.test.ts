@@ -1,6 +1,6 @@
 /** Files on a cluster: while the leader is killed, for a node with a wiped disk, and with damaged chunks. */
 import { createHash, randomBytes } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
@@ -133,5 +133,23 @@ t.test('file: one that all nodes have lost is reported, and sending it again res
   t.match((await runAdmin(cluster, 'doctor')).text, /1 parts are on no node/);
   t.match(cluster.report(1), address, 'the log names the chunk');
   t.match(await ann.sendFile('bob', source(content)), { kind: 'receipt' });
+  t.match(await bob.fetchFile(file, async () => undefined), { kind: 'fetched' });
+});
+
+t.test('file: an upload that all nodes lose just before its message is repeated', async (t) => {
+  const fresh = randomBytes(2 * chunkBytes);
+  let isLost = false;
+  const sent = await ann.sendFile('bob', source(fresh), (bytes) => {
+    if (isLost || bytes < fresh.length) return;
+    isLost = true;
+    for (const { id } of cluster.nodes)
+      renameSync(join(cluster.dataPath(id), 'files'), join(cluster.root, `lost-${id}`));
+  });
+  t.match(sent, { kind: 'receipt' });
+  const file = await until(
+    'its message',
+    waitMs,
+    () => got.find(({ file }) => file?.bytes === fresh.length)?.file,
+  );
   t.match(await bob.fetchFile(file, async () => undefined), { kind: 'fetched' });
 });

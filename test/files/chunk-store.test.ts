@@ -2,7 +2,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
-import { ChunkStore } from '../../src/files/chunk-store.ts';
+import { ChunkStore, pathOf } from '../../src/files/chunk-store.ts';
 import { addressOf } from '../../src/files/digest.ts';
 import { nodeDisk } from '../../src/wal/node-disk.ts';
 import { MemoryDisk } from '../harness/memory-disk.ts';
@@ -171,4 +171,16 @@ t.test('chunk store: chunks can be stored again after their directory was delete
   t.equal(await store.read(address), null);
   await store.put(address, hello);
   t.strictSame(await store.read(address), hello);
+});
+
+t.test('chunk store: one deleted chunk reveals the others', async (t) => {
+  const disk = new MemoryDisk();
+  const { store, lost } = await open(disk);
+  const contents = Array.from({ length: 600 }, (_, at) => bytes(`${at}`));
+  for (const content of [hello, ...contents]) await store.put(addressOf(content), content);
+  const deleted = [address, ...contents.slice(300).map(addressOf)];
+  for (const each of deleted) disk.plant(pathOf(each), null);
+  t.equal(await store.read(address), null);
+  t.same(lost.toSorted(), deleted.toSorted());
+  t.same([...store.addresses()], contents.slice(0, 300).map(addressOf).sort());
 });

@@ -95,13 +95,13 @@ export class Uploads {
   }
 
   /**
-   * Whether a message may name the file: it has a lease, and a majority holds every chunk. Call it after a read barrier. Rejects with
-   * UNAVAILABLE when too few nodes report what they hold.
+   * Whether a message may name the file: it has a lease, and a majority holds every chunk. Call it after a read barrier.
+   * Also false if no majority reports the manifest: only `begin` stores it again, so a repeated send would wait in vain.
    */
   async isComplete(account: AccountId, manifest: ManifestAddress): Promise<boolean> {
-    if (this.#options.view.files.lease(account, manifest) === undefined) return false;
-    const { missing } = await this.state(account, manifest);
-    return missing.length === 0;
+    const { view, files } = this.#options;
+    if (view.files.lease(account, manifest) === undefined) return false;
+    return (await files.holdings.holdings(manifest))?.held.every((isHeld) => isHeld) ?? false;
   }
 
   #needsLease(account: AccountId, manifest: ManifestAddress): boolean {

@@ -148,7 +148,7 @@ async function repairsOf(cluster: RealCluster): Promise<readonly string[]> {
   for (const { id } of cluster.nodes) {
     const { alarms } = await until(`the status of node ${id}`, recoveryMs, () => cluster.status(id));
     const damage = cluster.process(id).output.filter((line) => /damaged|malformed|corrupt/i.test(line));
-    const found = [...alarms.filter((alarm) => /^(state|log|observer):/.test(alarm)), ...damage];
+    const found = [...alarms.filter((alarm) => /^(state|log|observer):/.test(alarm)), ...damage.slice(0, 1)];
     repairs.push(...found.map((text) => `node ${id}: ${text}`));
   }
   return repairs;
