@@ -4,7 +4,7 @@
  *
  * The directory is built beside its final path and renamed at the end, so a restore is complete or has no effect.
  */
-import { lchown, lstat, readdir, rename, stat } from 'node:fs/promises';
+import { constants, lchown, lstat, open, readdir, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
@@ -177,8 +177,15 @@ async function checkReplaceable(root: string): Promise<void> {
 async function copyOwner(directory: string): Promise<void> {
   const { uid, gid } = await stat(dirname(directory));
   if (process.getuid?.() !== 0 || uid === 0) return;
-  const names = await readdir(directory, { recursive: true });
-  for (const name of ['.', ...names]) await lchown(join(directory, name), uid, gid);
+  const paths = ['.', ...(await readdir(directory, { recursive: true }))].map((name) =>
+    join(directory, name),
+  );
+  for (const path of paths) await lchown(path, uid, gid);
+  // On btrfs, a sync of the parent does not include the owners of its files.
+  for (const path of paths) {
+    const handle = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW);
+    await handle.sync().finally(() => handle.close());
+  }
 }
 
 function pickAddress({ id, host, peerPort, chatPort, httpPort }: NodeAddress): NodeAddress {

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { chown, mkdir, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import t, { type Test } from 'tap';
 import { BackupReader, type BackupSink } from '../../src/backup/reader.ts';
@@ -18,6 +18,7 @@ import { formats } from '../../src/replication/formats/versions.ts';
 import { openDataDirectory } from '../../src/replication/storage/data-directory.ts';
 import { nodeDisk } from '../../src/wal/node-disk.ts';
 import { sessionId } from '../chat/support/world.ts';
+import { DiskImage, lackingFor } from '../harness/disk-image.ts';
 import { nodeAddresses, type SmallCluster, smallCluster } from './support/small-cluster.ts';
 
 const invalid = { code: 'BACKUP_INVALID' };
@@ -221,4 +222,25 @@ t.test('restore: refuses a link or a mount point before it writes anything', asy
     spawnSync('umount', [root]);
   } else t.pass('a mount point', { skip: 'needs the right to mount a small tmpfs' });
   t.strictSame(await names(), ['disk', 'node-2']);
+});
+
+const lacking = lackingFor('btrfs');
+const skip = lacking === null ? false : `needs ${lacking}`;
+
+t.test('restore: the files keep their new owner through a power cut', { skip }, async (t) => {
+  const { root: parent, target } = restoreTarget(t);
+  const disk = await DiskImage.create(parent, 'btrfs');
+  try {
+    await chown(parent, 1234, 1234);
+    const root = join(parent, 'data');
+    const restorer = await Restorer.begin({ ...target, root });
+    await read(await recordsOf(await smallCluster(t)), restorer);
+    await restorer.commit();
+    await disk.cutPower();
+    const names = await readdir(root, { recursive: true });
+    const owners = await Promise.all(names.map(async (name) => (await stat(join(root, name))).uid));
+    t.same([...new Set(owners)], [1234]);
+  } finally {
+    await disk.close();
+  }
 });

@@ -3,6 +3,7 @@
  * lacks what is still in the page cache. Needs Linux and root.
  */
 import { execFile, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, truncate, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -23,8 +24,14 @@ async function run(program: string, ...args: readonly string[]): Promise<string>
 
 /** What this machine lacks for an image; null if nothing. */
 export function lackingFor(fileSystem: FileSystem): string | null {
-  const hasDevice = process.getuid?.() === 0 && spawnSync('losetup', ['--find']).status === 0;
-  if (!hasDevice) return 'Linux, root and a loop device';
+  // In a container, root may lack either.
+  const mayMount = spawnSync('unshare', ['--mount', 'true']).status === 0;
+  const device = mayMount ? spawnSync('losetup', ['--find'], { encoding: 'utf8' }).stdout : null;
+  if (!device || !existsSync(device.trim())) return 'Linux, root and a loop device';
+  const isKnown =
+    readFileSync('/proc/filesystems', 'utf8').includes(fileSystem) ||
+    spawnSync('modinfo', [fileSystem]).status === 0;
+  if (!isKnown) return `a kernel with ${fileSystem}`;
   return spawnSync(`mkfs.${fileSystem}`, ['-V']).error ? `the package ${fileSystems[fileSystem]}` : null;
 }
 
