@@ -10,6 +10,7 @@ import { type Changes, run, succeeds } from '../install/changes.ts';
 import { findAddressProblems, findPathProblem } from '../install/checks.ts';
 import { findBackupProblem, type Installation, installNode } from '../install/install-node.ts';
 import { findConflicts, portsInUse } from '../install/installed.ts';
+import { nextSteps } from '../install/next-steps.ts';
 import { findPrograms, type Programs, unitNames } from '../install/units.ts';
 import { type Arguments, type Flag, refuseOperands } from '../program/arguments.ts';
 import { exitRejected } from '../program/outcome-codes.ts';
@@ -117,10 +118,13 @@ async function waitForNode(args: Arguments, { node, config }: Bundle): Promise<n
   const query = await statusQueryOf(installed);
   const restarts = unitState().restarts;
   const sinceMs = systemClock.monotonicMs();
-  for (let elapsedMs = 0; elapsedMs < startMs; elapsedMs = systemClock.monotonicMs() - sinceMs) {
+  let answeredMs: number | null = null;
+  while (systemClock.monotonicMs() - (answeredMs ?? sinceMs) < startMs) {
     if (hasFailed(restarts)) return reportFailure(`Node ${node.id} does not start.`);
     const { status } = await askStatus({ host: node.host, port: node.httpPort }, query);
-    const next = status === null ? null : nextSteps(status, node.id, config.nodes, elapsedMs > searchMs);
+    if (status !== null) answeredMs ??= systemClock.monotonicMs();
+    const hasSearched = answeredMs !== null && systemClock.monotonicMs() - answeredMs > searchMs;
+    const next = status === null ? null : nextSteps(status, node.id, config.nodes, hasSearched);
     if (next !== null) {
       console.log(next);
       return 0;
@@ -128,23 +132,6 @@ async function waitForNode(args: Arguments, { node, config }: Bundle): Promise<n
     await delay(pollMs);
   }
   return reportFailure(`Node ${node.id} does not answer on ${node.host}:${node.httpPort}.`);
-}
-
-/** Null: it is still starting. */
-function nextSteps(
-  { role, leader }: { readonly role: string; readonly leader: number | null },
-  id: number,
-  nodes: Bundle['config']['nodes'],
-  hasSearched: boolean,
-): string | null {
-  if (role === 'observer')
-    return `Node ${id} follows the cluster, without a vote. Make it a member: ${adminCommand(`members add ${id}`)}`;
-  if (role !== 'founding' && leader !== null) {
-    return `Node ${id} runs. Next: ${adminCommand('doctor')}, then ${adminCommand('invite --admin')} for the first user.`;
-  }
-  if (!hasSearched) return null;
-  const others = nodes.filter((other) => other.id !== id).map((other) => `${other.id} (${other.host})`);
-  return `Node ${id} runs. The cluster is created once these run, too: node ${others.join(', ')}. Then: ${adminCommand('doctor')}`;
 }
 
 function hasFailed(restartsBefore: number): boolean {
