@@ -37,6 +37,8 @@ interface Job {
 }
 
 const maxAttempts = 2;
+/** On an overloaded machine a start outlasts the first requests, and another child would be no faster. */
+const startMs = 60_000;
 /** After this time without a request, the child's memory is given back. */
 const idleMs = 60_000;
 /** Delay before replacing a child that died without a single reply: the next one may die too. */
@@ -52,6 +54,8 @@ export class ChildHasher implements Hasher {
   readonly #waiting: Job[] = [];
   readonly #running = new Map<number, Job>();
   #child: ChildProcess | null = null;
+  /** The deadline of a child that has not reported its start. */
+  #starting: Timer | null = null;
   #answered = false;
   #failedChildren = 0;
   #respawn: Timer | null = null;
@@ -96,6 +100,7 @@ export class ChildHasher implements Hasher {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#respawn?.cancel();
+    this.#endStart();
     this.#idle?.cancel();
     for (const job of [...this.#waiting.splice(0), ...this.#running.values()]) this.#refuse(job);
     this.#running.clear();
@@ -110,7 +115,7 @@ export class ChildHasher implements Hasher {
 
   #enqueue(request: Request): Promise<string | boolean> {
     return new Promise((resolve, reject) => {
-      if (this.#stopped || this.#waiting.length >= limits.hashQueue) {
+      if (this.#stopped || this.load >= limits.hashQueue + limits.hashConcurrency) {
         reject(new CodedError('BUSY'));
         return;
       }
@@ -126,7 +131,7 @@ export class ChildHasher implements Hasher {
 
   #feed(): void {
     const child = this.#child;
-    while (child?.connected && this.#running.size < limits.hashConcurrency) {
+    while (child?.connected && this.#starting === null && this.#running.size < limits.hashConcurrency) {
       const job = this.#waiting.shift();
       if (job === undefined) return;
       const id = this.#nextId++;
@@ -150,6 +155,10 @@ export class ChildHasher implements Hasher {
       if (answer.ok) job.resolve(answer.value);
       else job.reject(new CodedError('INTERNAL'));
     }
+    this.#feedOrRest();
+  }
+
+  #feedOrRest(): void {
     this.#feed();
     if (this.load === 0) this.#idle ??= this.#clock.after(idleMs, () => this.#retire());
   }
@@ -168,7 +177,7 @@ export class ChildHasher implements Hasher {
 
   #refuse(job: Job): void {
     job.deadline.cancel();
-    job.reject(this.#isBroken ? unavailable() : new CodedError('BUSY'));
+    job.reject(this.#isBroken || this.#starting !== null ? unavailable() : new CodedError('BUSY'));
   }
 
   #retire(): void {
@@ -180,6 +189,8 @@ export class ChildHasher implements Hasher {
 
   #spawn(): void {
     this.#answered = false;
+    this.#idle?.cancel();
+    this.#idle = null;
     const env = { UV_THREADPOOL_SIZE: String(limits.hashConcurrency) };
     const child = startInBackground({ program: 'hasher', env }, this.#logger);
     if (child === null) {
@@ -188,16 +199,30 @@ export class ChildHasher implements Hasher {
     }
     this.#child = child;
     child.on('message', (answer: HashReply) => {
-      if (answer.id === null) giveWay(child, priorities.hashing, this.#logger);
+      if (answer.id === null) this.#started(child);
       else this.#answer(answer);
     });
     child.once('exit', (code, signal) => this.#exited(child, code, signal));
-    this.#feed();
+    this.#starting = this.#clock.after(startMs, () => child.kill('SIGKILL'));
+  }
+
+  #started(child: ChildProcess): void {
+    if (this.#child !== child) return;
+    this.#endStart();
+    giveWay(child, priorities.hashing, this.#logger);
+    if (this.#isBroken) this.#enqueue({ kind: 'verify', hash: null, password: '' }).catch(() => undefined);
+    this.#feedOrRest();
+  }
+
+  #endStart(): void {
+    this.#starting?.cancel();
+    this.#starting = null;
   }
 
   #exited(child: ChildProcess, code: number | null, signal: string | null): void {
     if (this.#child !== child) return;
     this.#child = null;
+    this.#endStart();
     this.#logger.warn({ code, signal }, 'the hashing process ended; it is replaced');
     const jobs = [...this.#running.values()];
     this.#running.clear();
@@ -214,8 +239,7 @@ export class ChildHasher implements Hasher {
     const delayMs = this.#isBroken ? probeMs : respawnMs;
     this.#respawn = this.#clock.after(this.#answered ? 0 : delayMs, () => {
       this.#respawn = null;
-      if (this.#isBroken) this.#enqueue({ kind: 'verify', hash: null, password: '' }).catch(() => undefined);
-      else if (!this.#stopped && this.#waiting.length > 0) this.#spawn();
+      if (!this.#stopped && (this.#isBroken || this.#waiting.length > 0)) this.#spawn();
     });
   }
 }

@@ -92,6 +92,28 @@ t.test('hasher: replaces a child process that hangs', async (t) => {
   t.match(await own.hash('pw'), /^\$argon2id\$/);
 });
 
+t.test('hasher: waits for a child that starts slowly, but not forever', async (t) => {
+  for (const [pauseMs, isKept] of [
+    [30_000, true],
+    [60_000, false],
+  ] as const) {
+    const clock = new VirtualClock();
+    const own = new ChildHasher(clock, silentLogger);
+    t.teardown(() => own.stop());
+    const refused = t.rejects(own.hash('pw'), { code: 'UNAVAILABLE' });
+    const { pid } = own;
+    if (pid === null) throw new Error('no child runs');
+    process.kill(pid, 'SIGSTOP');
+    await clock.advance(pauseMs);
+    await refused;
+    if (isKept) process.kill(pid, 'SIGCONT');
+    else await until('the child has ended', 10_000, () => own.pid === null);
+    await clock.advance(1_000);
+    t.match(await own.hash('pw'), /^\$argon2id\$/);
+    t.equal(own.pid === pid, isKept);
+  }
+});
+
 t.test('hasher: tries again when no process could be started', async (t) => {
   for (const path of brokenPrograms) {
     const clock = new VirtualClock();
