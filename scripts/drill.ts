@@ -13,7 +13,7 @@ import { type Hanging, runDrill } from '../test/harness/drill/drill.ts';
 import { runFile } from '../test/harness/drill/file.ts';
 import { membersDrillSize, runMembers } from '../test/harness/drill/members.ts';
 import { runMix } from '../test/harness/drill/mix/mix-drill.ts';
-import { powerCutConfig, runPowerCuts } from '../test/harness/drill/power-cuts.ts';
+import { compactionFor, runPowerCuts } from '../test/harness/drill/power-cuts.ts';
 import { runRolling } from '../test/harness/drill/rolling.ts';
 import { runTransfers } from '../test/harness/drill/transfers.ts';
 import type { RealCluster, RealClusterOptions } from '../test/harness/real-cluster.ts';
@@ -192,7 +192,7 @@ function kindOf(): DrillKind {
     const run = (at: RealCluster) => runPowerCuts(at, { ...options, cuts });
     return {
       what: `${cuts} power cuts on ${fileSystem}`,
-      cluster: { nodes, fileSystem, config: powerCutConfig },
+      cluster: { nodes, fileSystem, config: { compaction: compactionFor(numbers.rate) } },
       run,
     };
   }

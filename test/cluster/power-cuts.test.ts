@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import t from 'tap';
 import { nodeDisk } from '../../src/wal/node-disk.ts';
 import { lackingFor } from '../harness/disk-image.ts';
-import { powerCutConfig, runPowerCuts } from '../harness/drill/power-cuts.ts';
+import { compactionFor, runPowerCuts } from '../harness/drill/power-cuts.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 import { until } from '../harness/until.ts';
 import { fileTimeoutMs } from './support/file-timeout.ts';
@@ -11,7 +11,13 @@ import { fileTimeoutMs } from './support/file-timeout.ts';
 t.setTimeout(fileTimeoutMs);
 const lacking = lackingFor('ext4');
 const skip = lacking === null ? false : `needs ${lacking}`;
-const options = { nodes: 1, fileSystem: 'ext4', config: powerCutConfig, label: 'power' } as const;
+const rate = 100;
+const options = {
+  nodes: 1,
+  fileSystem: 'ext4',
+  config: { compaction: compactionFor(rate) },
+  label: 'power',
+} as const;
 
 t.test('power cut: a file system keeps what was synced, and loses the rest', { skip }, async (t) => {
   const cluster = await RealCluster.prepare(options);
@@ -32,7 +38,7 @@ t.test('power cut: a file system keeps what was synced, and loses the rest', { s
 t.test('power cut: a single node keeps all acknowledged messages and files', { skip }, async (t) => {
   const cluster = await RealCluster.start(options);
   t.teardown(() => cluster.dispose({ keep: !t.passing() }));
-  const report = await runPowerCuts(cluster, { cuts: 2, rate: 100, writers: 2, seed: 1 });
+  const report = await runPowerCuts(cluster, { cuts: 2, rate, writers: 2, seed: 1 });
   t.same(report.failures, []);
   t.match(report, { cuts: 2, lost: 0, duplicated: 0, reordered: 0 });
   t.ok(report.acknowledged > 0 && report.files > 0);

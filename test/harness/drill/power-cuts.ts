@@ -13,7 +13,9 @@ import { type LoadContext, recoveryMs, runUnderLoad } from './under-load.ts';
 import { loadFailures } from './violations.ts';
 
 /** The log is compacted every few seconds, so that the cluster depends on its stored state. */
-export const powerCutConfig = { compaction: { entries: 200, keepEntries: 20 } } as const;
+export function compactionFor(rate: number): { readonly entries: number; readonly keepEntries: number } {
+  return { entries: Math.max(100, 2 * rate), keepEntries: 20 };
+}
 
 export interface PowerCutOptions extends Omit<DrillOptions, 'kills' | 'hangs'> {
   readonly cuts: number;
@@ -40,6 +42,7 @@ export interface PowerCutReport {
 
 interface Course {
   readonly cluster: RealCluster;
+  readonly rate: number;
   readonly random: Random;
   readonly returnsMs: number[];
 }
@@ -71,9 +74,9 @@ const moments: readonly { readonly name: string; readonly reach: (course: Course
       const { cluster } = course;
       const { id, commitIndex } = await cluster.leader();
       await cluster.end(id, 'SIGTERM');
-      const behindLog = commitIndex + 2 * powerCutConfig.compaction.entries;
+      const behindLog = commitIndex + 1.5 * compactionFor(course.rate).entries;
       const needsSnapshot = async (): Promise<boolean> => (await cluster.leader()).commitIndex > behindLog;
-      // At a low rate that takes too long, and the node catches up from the log.
+      // At a very low rate that takes too long, and the node catches up from the log.
       if (cluster.nodes.length > 1)
         await Promise.allSettled([until('a compaction', recoveryMs, needsSnapshot)]);
       await startPartly(course);
@@ -82,8 +85,8 @@ const moments: readonly { readonly name: string; readonly reach: (course: Course
 ];
 
 export async function runPowerCuts(cluster: RealCluster, options: PowerCutOptions): Promise<PowerCutReport> {
-  const { cuts, seed, tell } = options;
-  const course: Course = { cluster, random: seededRandom(seed), returnsMs: [] };
+  const { cuts, rate, seed, tell } = options;
+  const course: Course = { cluster, rate, random: seededRandom(seed), returnsMs: [] };
   const { random, returnsMs } = course;
   const failures: string[] = [];
   let files = 0;
