@@ -1,3 +1,4 @@
+import type { PeerStatus } from '../../raft/index.ts';
 import type { StateStore } from '../../store/state-store.ts';
 
 export interface CompactionSettings {
@@ -8,8 +9,8 @@ export interface CompactionSettings {
   readonly keepEntries: number;
 }
 
-/** While a snapshot is sent, the log may grow by this factor, so that the receiver can continue after the snapshot. */
-const SENDING_FACTOR = 4;
+/** While a peer receives a snapshot or the entries after it, the log may grow by this factor. Otherwise that peer would need another one. */
+const CATCH_UP_FACTOR = 4;
 
 export interface CompactionOptions {
   readonly settings: CompactionSettings;
@@ -17,6 +18,8 @@ export interface CompactionOptions {
   readonly firstIndex: () => number;
   readonly appliedIndex: () => number;
   readonly isSendingSnapshot: () => boolean;
+  /** The other members and observers; empty unless this node leads. */
+  readonly peers: () => readonly Pick<PeerStatus, 'state' | 'next'>[];
   readonly compact: (index: number) => Promise<void>;
   readonly fatal: (error: unknown) => void;
 }
@@ -40,12 +43,14 @@ export class Compaction {
     if (this.#isRunning) return;
     const { settings, firstIndex, appliedIndex, isSendingSnapshot } = this.#options;
     const applied = appliedIndex() - firstIndex() + 1;
-    const factor = isSendingSnapshot() ? SENDING_FACTOR : 1;
-    if (applied < settings.entries * factor && this.#bytes < settings.bytes * factor) return;
+    const fullness = Math.max(applied / settings.entries, this.#bytes / settings.bytes);
     const keep = Math.min(settings.keepEntries, Math.floor(applied / 2));
-    if (applied - keep < 1) return;
+    if (fullness < 1 || applied - keep < 1) return;
+    const mayWait = fullness < CATCH_UP_FACTOR;
+    const sentIndex = mayWait ? this.#sentIndex() : Number.POSITIVE_INFINITY;
+    if (mayWait && (isSendingSnapshot() || sentIndex < appliedIndex() - keep)) return;
     this.#isRunning = true;
-    this.#compact(keep).then(
+    this.#compact(keep, sentIndex).then(
       () => {
         this.#isRunning = false;
       },
@@ -53,10 +58,17 @@ export class Compaction {
     );
   }
 
-  async #compact(keep: number): Promise<void> {
+  /** The log up to here was sent to all peers that are receiving entries. */
+  #sentIndex(): number {
+    const { peers, firstIndex } = this.#options;
+    const receivers = peers().filter(({ state, next }) => state === 'replicate' && next >= firstIndex());
+    return Math.min(...receivers.map(({ next }) => next - 1));
+  }
+
+  async #compact(keep: number, maxIndex: number): Promise<void> {
     const { store, firstIndex, compact } = this.#options;
     await store.flush();
-    const index = store.syncedIndex - keep;
+    const index = Math.min(store.syncedIndex - keep, maxIndex);
     this.#bytes = 0;
     if (index >= firstIndex()) await compact(index);
   }

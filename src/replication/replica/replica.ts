@@ -132,8 +132,7 @@ export class Replica<Result, Event> {
     return new SnapshotSender({
       store,
       clock,
-      isAwaited: (member) =>
-        this.#driver.fullStatus().peers.some(({ id, state }) => id === member && state === 'snapshot'),
+      peer: (member) => this.#driver.fullStatus().peers.find(({ id }) => id === member),
       failed: (member) => this.#driver.reportSnapshot(member, false),
     });
   }
@@ -163,6 +162,8 @@ export class Replica<Result, Event> {
       firstIndex: () => this.#driver.firstIndex,
       appliedIndex: () => this.#applier.mark.index,
       isSendingSnapshot: () => this.sender.busy,
+      peers: () =>
+        this.#driver.fullStatus().peers.filter(({ id }) => id !== this.#options.identity.incarnation),
       compact: (index: number) => this.#driver.compact(index, this.#applier.mark.engine),
       fatal: (error: unknown) => this.#ports.fatal(error),
     };

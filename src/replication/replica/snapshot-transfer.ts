@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { MemberId, Message, Snapshot } from '../../raft/index.ts';
+import type { MemberId, Message, PeerStatus, Snapshot } from '../../raft/index.ts';
 import type { AppliedMark, SnapshotInstall, StateStore } from '../../store/state-store.ts';
 import { decodeDirectory } from '../formats/members.ts';
 import { decodeMark, encodeMark, isSnapshotRequest, snapshotRequest } from '../formats/peer-frames.ts';
@@ -21,8 +21,8 @@ interface Sending {
 export interface SenderOptions {
   readonly store: StateStore;
   readonly clock: Clock;
-  /** Whether the core still waits for this member to install a snapshot. */
-  readonly isAwaited: (member: MemberId) => boolean;
+  /** The core's view of a member; undefined unless this node leads it. */
+  readonly peer: (member: MemberId) => Pick<PeerStatus, 'state' | 'match' | 'pendingSnapshot'> | undefined;
   readonly failed: (member: MemberId) => void;
 }
 
@@ -57,8 +57,10 @@ export class SnapshotSender {
   tick(nowMs: number): void {
     for (const { member, deadlineMs } of [...this.#sending.values()]) {
       if (deadlineMs === null) continue;
-      if (!this.#options.isAwaited(member)) this.#sending.delete(member);
-      else if (nowMs > deadlineMs) this.#fail(member);
+      const peer = this.#options.peer(member);
+      if (peer?.state !== 'snapshot') this.#sending.delete(member);
+      // After an acknowledgement the core keeps waiting if the entries after the copy are compacted.
+      else if (nowMs > deadlineMs || peer.match >= peer.pendingSnapshot) this.#fail(member);
     }
   }
 

@@ -8,6 +8,7 @@ class FakeReplica {
   first = 1;
   applied = 0;
   isSending = false;
+  peers: { state: 'probe' | 'replicate'; next: number }[] = [];
   syncedIndex = 0;
   readonly cuts: number[] = [];
   readonly faults: unknown[] = [];
@@ -22,6 +23,7 @@ class FakeReplica {
         firstIndex: () => this.first,
         appliedIndex: () => this.applied,
         isSendingSnapshot: () => this.isSending,
+        peers: () => this.peers,
         compact: async (index) => {
           this.cuts.push(index);
           this.first = index + 1;
@@ -111,6 +113,7 @@ t.test('compaction: reports a failure to compact the log', async (t) => {
       firstIndex: () => 1,
       appliedIndex: () => 30,
       isSendingSnapshot: () => false,
+      peers: () => [],
       compact: () => Promise.reject(new Error('no disk')),
       fatal: (error) => faults.push(error),
     },
@@ -119,4 +122,23 @@ t.test('compaction: reports a failure to compact the log', async (t) => {
   compaction.check();
   await new Promise((resolve) => setImmediate(resolve));
   t.match(faults, [{ message: 'no disk' }]);
+});
+
+t.test('compaction: waits for a peer that catches up, until the log has four times its size', async (t) => {
+  const cutsAt = async (applied: number, state: 'probe' | 'replicate', next: number) => {
+    const replica = new FakeReplica();
+    replica.applied = applied;
+    replica.peers = [
+      { state: 'replicate', next: applied + 1 },
+      { state, next },
+    ];
+    replica.compaction.check();
+    await replica.synced(applied + 5);
+    return replica.cuts;
+  };
+  t.same(await cutsAt(79, 'replicate', 69), []);
+  t.same(await cutsAt(79, 'replicate', 70), [69], 'entries that are applied meanwhile do not overtake it');
+  t.same(await cutsAt(80, 'replicate', 5), [75]);
+  t.same(await cutsAt(30, 'probe', 5), [25], 'one that does not answer');
+  t.same(await cutsAt(30, 'replicate', 0), [25], 'one that needs a snapshot anyway');
 });

@@ -12,6 +12,7 @@ import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
 import { changes, memoryLevel, rowsOf } from '../../store/support/backends.ts';
 
 const mark: AppliedMark = { index: 9, term: 2, wallMs: 0, clusterMs: 0, engine: new Uint8Array(0) };
+const awaited = { state: 'snapshot', match: 0, pendingSnapshot: 9 } as const;
 const reader = { node: 2, incarnation: 22 };
 
 t.test(
@@ -38,7 +39,7 @@ t.test(
       const sender = new SnapshotSender({
         store: { exportSnapshot: async () => ({ mark, chunks }) } as unknown as StateStore,
         clock: new VirtualClock(),
-        isAwaited: () => true,
+        peer: () => awaited,
         failed: (member) => failed.push(member),
       });
       const stream = sender.serve(reader, snapshotRequest);
@@ -114,7 +115,7 @@ t.test('snapshot sender: the late end of an abandoned copy does not fail the nex
   const sender = new SnapshotSender({
     store,
     clock: new VirtualClock(),
-    isAwaited: () => true,
+    peer: () => awaited,
     failed: () => failures++,
   });
   const [abandoned, next] = [sender.serve(reader, snapshotRequest), sender.serve(reader, snapshotRequest)];
@@ -124,4 +125,24 @@ t.test('snapshot sender: the late end of an abandoned copy does not fail the nex
   t.strictSame([failures, sender.busy], [0, true]);
   await next.return(undefined);
   t.strictSame([failures, sender.busy], [1, false]);
+});
+
+t.test('snapshot sender: an acknowledged copy that no longer reaches the log fails at once', async (t) => {
+  const store = await memoryLevel.make(t).open();
+  store.stage(mark, changes({ a: '1' }));
+  let [failures, match] = [0, 0];
+  const clock = new VirtualClock();
+  const sender = new SnapshotSender({
+    store,
+    clock,
+    peer: () => ({ ...awaited, match }),
+    failed: () => failures++,
+  });
+  for await (const _frame of sender.serve(reader, snapshotRequest));
+  sender.tick(clock.monotonicMs());
+  t.equal(failures, 0, 'it is being installed');
+  match = mark.index;
+  sender.tick(clock.monotonicMs());
+  t.equal(failures, 1);
+  await store.close();
 });
