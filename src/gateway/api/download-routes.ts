@@ -20,6 +20,7 @@ export interface DownloadRoutesOptions {
 }
 
 const bytesType = 'application/octet-stream';
+const unbuffered = { objectMode: false, highWaterMark: 1 } as const;
 const common = { tag: 'files', needsScopeOf: 'download' } as const;
 const content = Type.Unsafe<Uint8Array>({ type: 'string', contentMediaType: bytesType });
 const fileParams = Type.Object({ id: Type.Integer({ minimum: 1, description: 'index of the message' }) });
@@ -52,11 +53,15 @@ export function addDownloadRoutes(scope: FastifyInstance, options: DownloadRoute
     const file = await downloads.describe(accountOf(request), request.params.id);
     const range = rangeOf(request, file);
     if (range === 'unsatisfiable') {
+      setHeaders(reply, file);
       void reply.header('content-range', `bytes */${file.bytes}`);
       return sendProblem(reply, 'BAD_REQUEST', 'The range lies behind the end of the file.', 416);
     }
     const { from, to } = range ?? { from: 0, to: file.bytes };
-    const body = request.method === 'HEAD' ? undefined : await startedStream(downloads.range(file, from, to));
+    const body =
+      request.method === 'HEAD'
+        ? undefined
+        : await startedStream(downloads.range(file, from, to), unbuffered);
     setHeaders(reply, file);
     if (range !== null) void reply.code(206).header('content-range', `bytes ${from}-${to - 1}/${file.bytes}`);
     return reply.header('content-length', to - from).send(body);
