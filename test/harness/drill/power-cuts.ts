@@ -4,6 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../../src/base/prng.ts';
+import type { Verdict } from '../../checkers/verdict.ts';
 import type { RealCluster } from '../real-cluster.ts';
 import { until } from '../until.ts';
 import type { DrillOptions } from './drill.ts';
@@ -21,16 +22,10 @@ export interface PowerCutOptions extends Omit<DrillOptions, 'kills' | 'hangs'> {
   readonly cuts: number;
 }
 
-export interface PowerCutReport {
+export interface PowerCutReport extends Omit<Verdict, 'violations' | 'others'> {
   readonly nodes: number;
   readonly seed: number;
   readonly cuts: number;
-  readonly acknowledged: number;
-  readonly unknown: number;
-  readonly rejected: number;
-  readonly lost: number;
-  readonly duplicated: number;
-  readonly reordered: number;
   readonly otherViolations: number;
   /** Acknowledged files. In the end, each is searched for on every node, and fetched. */
   readonly files: number;
