@@ -47,7 +47,7 @@ export interface FilesStatus {
 
 /** Delays the first scrub after a restart. */
 const scrubDelayMs = 30_000;
-/** After this many lost chunks, only one in as many is logged. */
+/** The first n lost chunks are logged, and then every nth. */
 const loggedLosses = 100;
 
 export async function openFiles(options: FilesOptions): Promise<Files> {
