@@ -20,8 +20,8 @@ const slowFrom = 1;
 const timeoutMs = 240_000;
 /** Pages in a browser, nodes as services, simulations of many seeds. */
 const long = /^(browser|simulation|ops\/(container|growth|install|proxies|service))\b/;
-/** Fails if a node gets no CPU for 300 ms. */
-const alone = /^cluster\/overload$/;
+/** The first fails if a node gets no CPU for 300 ms, and the second needs receipts within 5 ms. */
+const alone = /^cluster\/(overload|stalled-disk)$/;
 /** These measure the memory of their process. */
 const ownProcess = /^(base\/v8-settings|gateway\/connections\/tls-writes|store\/view)$/;
 /** These run npm. Others need no extra certificates, which cost each process that they start 0.1 s. */

@@ -11,13 +11,13 @@ interface Check {
 }
 
 /** Each checker repeats work of the others, so more of them than cores only take time. */
-const tsc = ['npx', 'tsc', '--noEmit', '--checkers', `${Math.min(4, availableParallelism())}`];
+const tsc = ['tsc', '--noEmit', '--checkers', `${Math.min(4, availableParallelism())}`];
 
 const checks: Check[] = [
   { name: 'types', command: tsc },
   { name: 'types of the browser client', command: [...tsc, '--project', 'src/web'] },
   { name: 'types of the library', command: [...tsc, '--project', 'tsconfig.build.json'] },
-  { name: 'lint and format', command: ['npx', 'biome', 'check', '--error-on-warnings', '.'] },
+  { name: 'lint and format', command: ['biome', 'check', '--error-on-warnings', '.'] },
   { name: 'import rules', command: ['node', '--import', 'tsx', 'test/architecture/imports.test.ts'] },
 ];
 if (!process.argv.includes('--without-tests')) {

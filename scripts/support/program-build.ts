@@ -48,6 +48,8 @@ const program = {
   lineLimit: 200,
   // They are in licenses.txt. With one character beyond ASCII, a file is decoded more slowly.
   legalComments: 'none',
+  // Only a checkout has the maps.
+  sourcesContent: false,
   write: false,
 } as const satisfies BuildOptions;
 
@@ -97,7 +99,7 @@ export async function buildLibraries(checkout: string): Promise<readonly string[
   return Object.keys(metafile.inputs);
 }
 
-function writeWhole(path: string, content: string | Uint8Array): void {
+export function writeWhole(path: string, content: string | Uint8Array): void {
   writeFileSync(`${path}.${process.pid}`, content);
   renameSync(`${path}.${process.pid}`, path);
 }

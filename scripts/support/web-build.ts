@@ -2,11 +2,13 @@
  * Bundles the web pages from src/web/ to dist/web/. File names contain a hash of the content, so that browsers can cache them forever. Each
  * file is also stored compressed.
  */
+
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { brotliCompressSync, gzipSync, constants as zlib } from 'node:zlib';
 import { build, type Metafile } from 'esbuild';
+import { writeWhole } from './program-build.ts';
 
 interface Page {
   readonly name: string;
@@ -161,8 +163,10 @@ function addressOf(file: string): string {
 }
 
 function compress(path: string): void {
+  // The name contains a hash, so an earlier build has compressed the same content.
+  if (existsSync(`${path}.br`)) return;
   const content = readFileSync(path);
-  writeFileSync(`${path}.gz`, gzipSync(content, { level: 9 }));
+  writeWhole(`${path}.gz`, gzipSync(content, { level: 9 }));
   const params = { [zlib.BROTLI_PARAM_QUALITY]: 11, [zlib.BROTLI_PARAM_SIZE_HINT]: content.length };
-  writeFileSync(`${path}.br`, brotliCompressSync(content, { params }));
+  writeWhole(`${path}.br`, brotliCompressSync(content, { params }));
 }

@@ -13,7 +13,7 @@ import { released, releasedConfig, releases } from './released.ts';
 
 const format = Number(process.argv[2]);
 const commit = new Map(Object.entries(releases)).get(String(format));
-const release = commit === undefined ? null : await released(commit);
+const release = commit === undefined ? null : await released(commit, ['main', 'cli/admin']);
 if (release === null) throw new Error(`no released version has format ${process.argv[2]}`);
 const target = join(checkout, 'test', 'compatibility', `format-${format}.tar.gz`);
 

@@ -22,10 +22,13 @@ export const releases = { 2: '2c923fe', 3: '3ba1ba9', 4: '5804d6b', 5: '19c6398'
 export const releasedConfig = { previews: undefined };
 
 /** Within the checkout, so that its packages are found. Null without the history, as in a shallow clone. */
-export async function released(commit: string): Promise<Released | null> {
+export async function released(
+  commit: string,
+  entries: readonly string[] = ['main'],
+): Promise<Released | null> {
   const root = join(checkout, 'node_modules', '.cache', 'conclave', `released-${commit}`);
   if (!existsSync(root) && !extract(commit, root)) return null;
-  return { root, programs: await buildPrograms(root, join(root, 'programs')) };
+  return { root, programs: await buildPrograms(root, entries) };
 }
 
 /** The reason to skip a test if `released` returns null. */
@@ -52,12 +55,13 @@ function extract(commit: string, root: string): boolean {
 }
 
 /** Builds `root`/src with the packages of the checkout. Returns the directory of the programs. */
-async function buildPrograms(root: string, target: string): Promise<string> {
+async function buildPrograms(root: string, entries: readonly string[]): Promise<string> {
+  const target = join(root, ['programs', ...entries].join('-').replaceAll('/', '-'));
   if (existsSync(target)) return target;
   const source = join(root, 'src');
   const unfinished = mkdtempSync(`${target}-`);
   await build({
-    entryPoints: ['main', 'cli/admin', 'cli/client'].map((entry) => join(source, `${entry}.ts`)),
+    entryPoints: entries.map((entry) => join(source, `${entry}.ts`)),
     outbase: source,
     outdir: unfinished,
     bundle: true,

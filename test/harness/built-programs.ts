@@ -9,7 +9,6 @@ export const checkout = packageFile('.');
 const releasedNames: Readonly<Partial<Record<ProgramName, string>>> = {
   node: 'main',
   admin: 'cli/admin',
-  client: 'cli/client',
 };
 
 /** Returns the arguments for Node.js that run a program. `released`: the directory with the programs of a released version. */

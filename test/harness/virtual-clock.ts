@@ -3,14 +3,13 @@ import type { Clock, Timer } from '../../src/base/clock.ts';
 
 interface Pending {
   readonly atMs: number;
-  readonly order: number;
   readonly action: () => void;
 }
 
 export class VirtualClock implements Clock {
   #nowMs = 0;
-  #order = 0;
-  #pending: Pending[] = [];
+  /** The next one last. */
+  readonly #pending: Pending[] = [];
 
   monotonicMs(): number {
     return this.#nowMs;
@@ -21,11 +20,12 @@ export class VirtualClock implements Clock {
   }
 
   after(delayMs: number, action: () => void): Timer {
-    const timer: Pending = { atMs: this.#nowMs + Math.max(0, delayMs), order: this.#order++, action };
-    this.#pending.push(timer);
+    const timer: Pending = { atMs: this.#nowMs + Math.max(0, delayMs), action };
+    this.#pending.splice(this.#pending.findLastIndex(({ atMs }) => atMs > timer.atMs) + 1, 0, timer);
     return {
       cancel: () => {
-        this.#pending = this.#pending.filter((other) => other !== timer);
+        const at = this.#pending.indexOf(timer);
+        if (at !== -1) this.#pending.splice(at, 1);
       },
     };
   }
@@ -39,9 +39,9 @@ export class VirtualClock implements Clock {
     const endMs = this.#nowMs + ms;
     await settle();
     for (;;) {
-      const due = this.#pending.filter((timer) => timer.atMs <= endMs).sort(byTime)[0];
-      if (due === undefined) break;
-      this.#pending = this.#pending.filter((timer) => timer !== due);
+      const due = this.#pending.at(-1);
+      if (due === undefined || due.atMs > endMs) break;
+      this.#pending.pop();
       this.#nowMs = due.atMs;
       due.action();
       await settle();
@@ -53,8 +53,4 @@ export class VirtualClock implements Clock {
 /** Waits until all promises that can settle have done so. */
 export async function settle(): Promise<void> {
   await new Promise((resolve) => setImmediate(resolve));
-}
-
-function byTime(a: Pending, b: Pending): number {
-  return a.atMs - b.atMs || a.order - b.order;
 }

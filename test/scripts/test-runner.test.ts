@@ -6,8 +6,8 @@ import { type FileResult, runBatches } from '../../scripts/support/tests/pool.ts
 import { checkout } from '../harness/built-programs.ts';
 
 const sources = {
-  first: `t.teardown(() => { globalThis.ended = true; }); t.test('a', async (t) => { t.pass(); t.pass(); });`,
-  shares: `t.ok(globalThis.ended); t.test('b', { skip: 'no printer' }, () => {});`,
+  first: `t.teardown(() => { globalThis.ended = process.env.LEFT = '1'; }); t.test('a', async (t) => { t.pass(); t.pass(); });`,
+  shares: `t.ok(globalThis.ended && !process.env.LEFT); t.test('b', { skip: 'no printer' }, () => {});`,
   fresh: 't.notOk(globalThis.ended);',
   differs: `t.test('c', async (t) => t.equal(1, 2));`,
   throws: `t.pass(); throw new Error('while loading');`,
@@ -81,4 +81,13 @@ t.test('test runner: a batch has files of one folder, for a limited time', async
     batchesOf(files).map((batch) => batch.map(({ name }) => name)),
     [['c/long'], ['a/4'], ['a/1', 'a/3/x'], ['a/own'], ['b/1']],
   );
+});
+
+t.test('test runner: a long run has longer batches', async (t) => {
+  const files = Array.from({ length: 72 }, (_, at) => ({
+    name: `a/${at}`,
+    seconds: 10,
+    needsOwnProcess: false,
+  }));
+  t.equal(batchesOf(files)[0]?.length, 10);
 });

@@ -8,29 +8,28 @@ const plain = { nodes: null, mutant: null };
 
 t.setTimeout(fileTimeoutMs);
 
-t.test('simulation: the same seed gives exactly the same run', async (t) => {
-  for (const profile of profileNames) {
-    const options = { ...plain, seed: 7, seconds: 15, profile };
-    const [one, other] = [await simulateSeed(options), await simulateSeed(options)];
-    t.equal(one.traceHash, other.traceHash, profile);
-    t.same(one, other, profile);
-  }
+t.test('simulation: each seed gives another run', async (t) => {
   const hashes = new Set<string>();
   for (let seed = 1; seed <= 5; seed++) {
     hashes.add((await simulateSeed({ ...plain, seed, seconds: 10, profile: 'network' })).traceHash);
   }
-  t.equal(hashes.size, 5, 'each seed gives another run');
+  t.equal(hashes.size, 5);
 });
 
-t.test('simulation: every profile injects its faults without a violation', async (t) => {
-  for (const profile of profileNames) {
-    for (const seed of [101, 102]) {
-      const report = await simulateSeed({ ...plain, seed, seconds: 20, profile });
-      t.same(report.findings, [], `${profile}, seed ${seed}`);
-      t.ok((report.outcomes.get('send: receipt') ?? 0) > 5, 'messages were acknowledged');
+t.test(
+  'simulation: every profile injects its faults without a violation, and a seed repeats exactly',
+  async (t) => {
+    for (const profile of profileNames) {
+      for (const seed of [101, 102]) {
+        const options = { ...plain, seed, seconds: 20, profile };
+        const report = await simulateSeed(options);
+        if (seed === 101) t.same(await simulateSeed(options), report, 'the same report and trace');
+        t.same(report.findings, [], `${profile}, seed ${seed}`);
+        t.ok((report.outcomes.get('send: receipt') ?? 0) > 5, 'messages were acknowledged');
+      }
     }
-  }
-});
+  },
+);
 
 t.test('simulation: a single node keeps the same promises', async (t) => {
   const report = await simulateSeed({ ...plain, nodes: 1, seed: 1, seconds: 60, profile: 'stalls' });

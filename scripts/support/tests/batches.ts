@@ -1,7 +1,8 @@
 /** Groups test files into processes. Files of one folder load and optimize mostly the same code, which is half of the CPU time of a short one. */
 
-/** Short enough that the last processes end together. */
-const batchSeconds = 40;
+/** Of the time of all files. Small enough that the last processes end together. */
+const batchShare = 1 / 7;
+const minBatchSeconds = 40;
 
 export interface BatchFile {
   /** E.g. `chat/machine`. */
@@ -12,6 +13,7 @@ export interface BatchFile {
 
 /** The longest first. The same files always give the same batches. */
 export function batchesOf<File extends BatchFile>(files: readonly File[]): readonly (readonly File[])[] {
+  const batchSeconds = Math.max(minBatchSeconds, batchShare * secondsOf(files));
   const batches: File[][] = [];
   const open = new Map<string | undefined, File[]>();
   for (const file of files.toSorted((a, b) => a.name.localeCompare(b.name, 'en'))) {

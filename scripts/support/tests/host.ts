@@ -16,6 +16,13 @@ root.setTimeout(0);
 // Names the test that waits for something which can no longer happen.
 process.once('exit', () => root.endAll());
 
+const environment = { ...process.env };
+
+function restoreEnvironment(): void {
+  for (const key of Object.keys(process.env)) if (!(key in environment)) delete process.env[key];
+  Object.assign(process.env, environment);
+}
+
 for (const program of process.argv.splice(2)) {
   const name = relative('.tap/built', program);
   const { pass, fail, skip } = root.counts;
@@ -34,5 +41,6 @@ for (const program of process.argv.splice(2)) {
     process.exitCode = 1;
     break;
   }
+  restoreEnvironment();
   console.log(endOfFile);
 }
