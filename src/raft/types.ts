@@ -157,7 +157,10 @@ export class StorageError extends Error {
 /** The durable log as the core reads it. Synchronous, so the driver keeps the uncompacted log in memory. */
 export interface Storage {
   initialState(): { readonly hardState: HardState; readonly confState: ConfState };
-  /** Returns entries [lo, hi), limited to `maxBytes` but at least one. Throws `compacted` or `unavailable`. */
+  /**
+   * Returns entries [lo, hi), limited to `maxBytes` but at least one. Throws `compacted` or `unavailable`. If `lo` is applied, it may return
+   * fewer or none while it loads them: the leader asks again after the peer's next response.
+   */
   entries(lo: number, hi: number, maxBytes: number): readonly Entry[];
   /** Returns the term of an entry; also works for firstIndex - 1. Throws `compacted` or `unavailable`. */
   term(index: number): number;

@@ -25,8 +25,7 @@ export interface EngineOptions<Result, Event> {
   readonly store: StateStore;
   /** Damage for which the stored state was discarded. */
   readonly discarded?: { readonly message: string } | null;
-  /** Omit to skip checks of free space. */
-  readonly disk?: Pick<Disk, 'space' | 'findDeleted'>;
+  readonly disk: Disk;
   readonly diskSpace?: DiskSpaceLimits;
   readonly machine: StateMachine<Result, Event>;
   /** The machine already holds the stored state. */

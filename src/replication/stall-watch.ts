@@ -4,6 +4,8 @@ import { TickSteps } from './tick-steps.ts';
 
 /** Long enough that a short delay does not move thousands of clients. */
 const STALL_MS = 3_000;
+/** Applying this many takes seconds. */
+const FAR_BEHIND_ENTRIES = 65_536;
 
 export interface StallWatchOptions {
   readonly self: MemberId;
@@ -15,7 +17,7 @@ export interface StallWatchOptions {
 
 /**
  * Notices a follower that applies nothing although its leader has committed more: its disk hangs or is full, or it waits for a snapshot.
- * It still answers pings, so its readers would not notice that they miss messages.
+ * One that is far behind counts too. It still answers pings, so its readers would not notice that they miss messages.
  */
 export class StallWatch {
   readonly #options: StallWatchOptions;
@@ -28,13 +30,26 @@ export class StallWatch {
     this.#options = options;
   }
 
-  /** Ends with the next applied entry. */
+  /** Ends with the next applied entry, unless the node is far behind. */
   get isStalled(): boolean {
-    return this.#waitedMs >= STALL_MS && this.#options.replica()?.appliedIndex === this.#appliedIndex;
+    if (this.#waitedMs < STALL_MS) return false;
+    const replica = this.#options.replica();
+    return (
+      replica !== null &&
+      (replica.appliedIndex === this.#appliedIndex || this.#isFarBehind(replica.appliedIndex))
+    );
+  }
+
+  #isFarBehind(appliedIndex: number): boolean {
+    return this.#committedIndex - appliedIndex > FAR_BEHIND_ENTRIES;
   }
 
   alarms(): readonly string[] {
-    return this.isStalled ? ['stalled: this node cannot apply committed entries, and serves no clients'] : [];
+    if (!this.isStalled) return [];
+    const cause = this.#isFarBehind(this.#appliedIndex)
+      ? 'is far behind the others'
+      : 'cannot apply committed entries';
+    return [`stalled: this node ${cause}, and serves no clients`];
   }
 
   /** The core's own commit index does not pass the end of its log. */
@@ -46,9 +61,10 @@ export class StallWatch {
     const { self, logger, replica, onStall } = this.#options;
     const { leader = NONE, appliedIndex = 0 } = replica() ?? {};
     const stepMs = this.#steps.next(nowMs);
-    if (appliedIndex !== this.#appliedIndex || appliedIndex >= this.#committedIndex) {
+    const keepsUp = appliedIndex !== this.#appliedIndex && !this.#isFarBehind(appliedIndex);
+    this.#appliedIndex = appliedIndex;
+    if (keepsUp || appliedIndex >= this.#committedIndex) {
       if (this.#waitedMs >= STALL_MS) logger.info({}, 'no longer stalled');
-      this.#appliedIndex = appliedIndex;
       this.#waitedMs = 0;
       return;
     }

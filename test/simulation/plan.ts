@@ -97,13 +97,18 @@ export function makePlan({ seed, seconds, profile, nodes }: PlanOptions): Plan {
   const users = 2 + random.below(2);
   const contenders = 2;
   const count = nodes ?? (random.below(10) === 0 ? 5 : 3);
+  const logEntries = profiles[profile].hasShortLog === true ? 2 : 60;
   const chosen = {
     seed,
     profile,
     nodes: count,
     endMs,
     timings: { tickMs: 100, heartbeatTicks: 2, electionTicks: 8 + random.below(5) },
-    compaction: { entries: 60 + random.below(240), bytes: 1_000_000, keepEntries: random.below(60) },
+    compaction: {
+      entries: logEntries + random.below(4 * logEntries),
+      bytes: 1_000_000,
+      keepEntries: random.below(logEntries),
+    },
     segmentBytes: 8_192 * (1 + random.below(4)),
     sessionIdleMs: 15_000 + random.below(40_000),
     giveUpMs: 6_000 + random.below(20_000),

@@ -9,6 +9,7 @@ export const profileNames = [
   'storage',
   'torn-writes',
   'stalls',
+  'lagging',
   'disk-space',
   'damage',
   'clocks',
@@ -45,6 +46,8 @@ export interface Profile {
   readonly hasPages?: true;
   /** Clients reach the nodes only through a proxy. */
   readonly hasProxy?: true;
+  /** The log is compacted every few entries. */
+  readonly hasShortLog?: true;
   /** Runs `MajorityWatch`. */
   readonly watchesMajority?: true;
 }
@@ -117,6 +120,13 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
     faults: { 'stalled-disk': 5, 'slow-disk': 3, 'hand-over': 2, power: 2, kill: 1, isolate: 1 },
     pick: 0.9,
     everyMs: 3_000,
+  },
+  /** Followers fall behind the leader's log, and need its spool or a snapshot. */
+  lagging: {
+    faults: { ...all, 'stalled-disk': 20, 'slow-network': 6, pause: 8 },
+    pick: 0.8,
+    everyMs: 3_000,
+    hasShortLog: true,
   },
   /** Full disks together with restarts. */
   'disk-space': { faults: { 'full-disk': 4, kill: 2, power: 3, stop: 1 }, pick: 1, everyMs: 3_000 },

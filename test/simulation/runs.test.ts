@@ -26,10 +26,20 @@ t.test(
         if (seed === 101) t.same(await simulateSeed(options), report, 'the same report and trace');
         t.same(report.findings, [], `${profile}, seed ${seed}`);
         t.ok((report.outcomes.get('send: receipt') ?? 0) > 5, 'messages were acknowledged');
-      }
+        }
     }
   },
 );
+
+t.test('simulation: lagging followers get entries from the spool', async (t) => {
+  let reads = 0;
+  for (let seed = 1; seed <= 20 && reads === 0; seed++) {
+    const { findings, happened } = await simulateSeed({ ...plain, seed, seconds: 30, profile: 'lagging' });
+    t.same(findings, []);
+    reads = happened.get('spool files read') ?? 0;
+  }
+  t.ok(reads > 0);
+});
 
 t.test('simulation: a single node keeps the same promises', async (t) => {
   const report = await simulateSeed({ ...plain, nodes: 1, seed: 1, seconds: 60, profile: 'stalls' });

@@ -102,7 +102,7 @@ export class SimulatedNode {
     const machine = this.#machine;
     const clock = wiring.clock(this.host.clock, { node: this.node, machine, clock: this.host.clock });
     const context = { node: this.node, machine, clock };
-    const disk = wiring.disk(machine.disk.attach(this.host), context);
+    const disk = wiring.disk(watch.disk(machine.disk.attach(this.host)), context);
     const found = await openDataDirectory({
       cluster: config.cluster,
       node: this.node,

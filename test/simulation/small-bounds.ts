@@ -65,6 +65,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/replication/formats/peer-frames.ts': { FRAME_TARGET_BYTES: fewEntriesBytes },
   'src/replication/membership/member-plan.ts': { CAUGHT_UP_ENTRIES: few },
   'src/replication/peers/peer-outbox.ts': { REPEATED_APPEND_BYTES: [1, 256] },
+  'src/replication/replica/acknowledgement-gate.ts': { MAX_UNAPPLIED_BYTES: [0, 512] },
   'src/replication/replica/applier.ts': { SLICE_ENTRIES: few, MAX_STORE_PENDING_BYTES: [512, 8_192] },
   'src/replication/replica/driver.ts': {
     MAX_MESSAGE_BYTES: [64, 256],
@@ -73,6 +74,8 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   },
   'src/replication/replica/packed-log.ts': { SLAB_BYTES: fewEntriesBytes },
   'src/replication/replica/snapshot-transfer.ts': { MAX_SENDING: [1, 1] },
+  'src/replication/replica/spool-keeper.ts': { MAX_FILES: [2, 64] },
+  'src/replication/replica/spool.ts': { FILE_BYTES: [256, 4_096] },
   'src/replication/requests/group-commit.ts': { BUSY_PROPOSALS: few, FULL_BATCH: few },
   'src/replication/requests/proposals.ts': { BATCH_PROPOSALS: few },
   'src/replication/requests/reads.ts': { SLICE_BARRIERS: few },

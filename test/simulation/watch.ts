@@ -2,7 +2,9 @@
  * Observes the nodes while they run: wraps the engine, the log, the state and the state machine of each node, changes nothing, and passes
  * what it sees to the checkers. The first violation ends the run.
  */
+
 import type { Changes, StoredRows } from '../../src/base/changes.ts';
+import type { Disk } from '../../src/base/disk.ts';
 import { ChatMachine } from '../../src/chat/machine.ts';
 import type { SessionBounds } from '../../src/chat/sessions/sessions.ts';
 import type { ChatEvent, Result } from '../../src/chat/vocabulary/types.ts';
@@ -12,6 +14,7 @@ import { decodeFrame } from '../../src/replication/formats/peer-frames.ts';
 import type { Engine } from '../../src/replication/ports/engine.ts';
 import type { PeerTransport } from '../../src/replication/ports/peer-transport.ts';
 import type { Applied, CommittedCommand, StateMachine } from '../../src/replication/ports/state-machine.ts';
+import { SPOOL_DIRECTORY } from '../../src/replication/replica/spool.ts';
 import type { AppliedMark, StateStore } from '../../src/store/state-store.ts';
 import type { LogStart, LogStore, RecoveredLog } from '../../src/wal/log-store.ts';
 import { checkCommitSafety, type DurableLog } from '../checkers/commit-safety.ts';
@@ -153,6 +156,15 @@ export class Watch {
       this.#hashes.set(data, hash);
     }
     return type === 'normal' ? { index, term, hash } : { index, term, hash: hash ^ 1, changesMembers: true };
+  }
+
+  disk(disk: Disk): Disk {
+    const read = disk.read.bind(disk);
+    disk.read = (path) => {
+      if (path.startsWith(SPOOL_DIRECTORY)) this.#events.add('spool files read');
+      return read(path);
+    };
+    return disk;
   }
 
   /** Checks that a vote is durable before it is sent, and a leader's vote for itself before its entries are. */

@@ -9,7 +9,7 @@ import type {
   MessageType,
   Snapshot,
 } from '../../raft/types.ts';
-import { type ByteReader, type ByteWriter, MalformedError } from './bytes.ts';
+import { type ByteReader, ByteWriter, MalformedError } from './bytes.ts';
 
 /** Message types that peers may send. The index is the type's number on the wire: append only. */
 const wireTypes: readonly MessageType[] = [
@@ -67,8 +67,18 @@ export function writeMessage(writer: ByteWriter, message: Message): void {
   writer.u64(message.rejectHint);
   if (context !== null) writer.block(context);
   if (snapshot !== null) writeSnapshot(writer, snapshot);
-  writer.u32(message.entries.length);
-  for (const entry of message.entries) {
+  writeEntries(writer, message.entries);
+}
+
+export function encodeEntries(entries: readonly Entry[]): Uint8Array {
+  const writer = new ByteWriter(entries.reduce((sum, { data }) => sum + ENTRY_BYTES + data.length, 4));
+  writeEntries(writer, entries);
+  return writer.finish();
+}
+
+function writeEntries(writer: ByteWriter, entries: readonly Entry[]): void {
+  writer.u32(entries.length);
+  for (const entry of entries) {
     writer.u8(entryNumbers.get(entry.type) ?? 255);
     writer.u64(entry.term);
     writer.u64(entry.index);
@@ -115,7 +125,7 @@ export function readMessage(reader: ByteReader): Message {
   };
 }
 
-function readEntries(reader: ByteReader): readonly Entry[] {
+export function readEntries(reader: ByteReader): readonly Entry[] {
   const count = reader.count(ENTRY_BYTES);
   const entries: Entry[] = [];
   for (let i = 0; i < count; i++) {

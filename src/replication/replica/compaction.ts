@@ -1,4 +1,3 @@
-import type { PeerStatus } from '../../raft/index.ts';
 import type { StateStore } from '../../store/state-store.ts';
 
 export interface CompactionSettings {
@@ -9,17 +8,11 @@ export interface CompactionSettings {
   readonly keepEntries: number;
 }
 
-/** While a peer receives a snapshot or the entries after it, the log may grow by this factor. Otherwise that peer would need another one. */
-const CATCH_UP_FACTOR = 4;
-
 export interface CompactionOptions {
   readonly settings: CompactionSettings;
   readonly store: Pick<StateStore, 'flush' | 'syncedIndex'>;
   readonly firstIndex: () => number;
   readonly appliedIndex: () => number;
-  readonly isSendingSnapshot: () => boolean;
-  /** The other members and observers; empty unless this node leads. */
-  readonly peers: () => readonly Pick<PeerStatus, 'state' | 'next'>[];
   readonly compact: (index: number) => Promise<void>;
   readonly fatal: (error: unknown) => void;
 }
@@ -41,16 +34,13 @@ export class Compaction {
 
   check(): void {
     if (this.#isRunning) return;
-    const { settings, firstIndex, appliedIndex, isSendingSnapshot } = this.#options;
+    const { settings, firstIndex, appliedIndex } = this.#options;
     const applied = appliedIndex() - firstIndex() + 1;
-    const fullness = Math.max(applied / settings.entries, this.#bytes / settings.bytes);
+    if (applied < settings.entries && this.#bytes < settings.bytes) return;
     const keep = Math.min(settings.keepEntries, Math.floor(applied / 2));
-    if (fullness < 1 || applied - keep < 1) return;
-    const mayWait = fullness < CATCH_UP_FACTOR;
-    const sentIndex = mayWait ? this.#sentIndex() : Number.POSITIVE_INFINITY;
-    if (mayWait && (isSendingSnapshot() || sentIndex < appliedIndex() - keep)) return;
+    if (applied - keep < 1) return;
     this.#isRunning = true;
-    this.#compact(keep, sentIndex).then(
+    this.#compact(keep).then(
       () => {
         this.#isRunning = false;
       },
@@ -58,17 +48,10 @@ export class Compaction {
     );
   }
 
-  /** The log up to here was sent to all peers that are receiving entries. */
-  #sentIndex(): number {
-    const { peers, firstIndex } = this.#options;
-    const receivers = peers().filter(({ state, next }) => state === 'replicate' && next >= firstIndex());
-    return Math.min(...receivers.map(({ next }) => next - 1));
-  }
-
-  async #compact(keep: number, maxIndex: number): Promise<void> {
+  async #compact(keep: number): Promise<void> {
     const { store, firstIndex, compact } = this.#options;
     await store.flush();
-    const index = Math.min(store.syncedIndex - keep, maxIndex);
+    const index = store.syncedIndex - keep;
     this.#bytes = 0;
     if (index >= firstIndex()) await compact(index);
   }

@@ -24,6 +24,7 @@ import { ApplyGate } from './apply-gate.ts';
 import { LogView } from './log-view.ts';
 import { PackedLog } from './packed-log.ts';
 import { PendingWrites } from './pending-writes.ts';
+import type { Spool } from './spool.ts';
 import { WrittenState } from './written-state.ts';
 
 /** Heartbeat interval and election timeout are in ticks. */
@@ -76,6 +77,7 @@ export interface DriverOptions {
   readonly member: MemberId;
   readonly timings: EngineTimings;
   readonly log: LogStore;
+  readonly spool: Spool;
   readonly random: Random;
   readonly logger: Logger;
   readonly ports: DriverPorts;
@@ -112,11 +114,11 @@ export class Driver {
     this.#memory = new PackedLog(start);
     this.#memory.append(found.entries);
     this.#written = new WrittenState(hardState);
-    const { member, timings, random, logger } = options;
+    const { member, timings, random, logger, spool, ports } = options;
     this.#node = new RawNode(
       defaultRaftConfig({
         id: member,
-        storage: new LogView(this.#memory, { hardState, confState }, () => this.#ports.newestSnapshot()),
+        storage: new LogView(this.#memory, spool, { hardState, confState }, () => ports.newestSnapshot()),
         randomBelow: (bound) => random.below(bound),
         applied: found.applied,
         electionTicks: timings.electionTicks,
@@ -158,8 +160,8 @@ export class Driver {
     return this.#installing?.meta.index ?? null;
   }
 
-  get firstIndex(): number {
-    return this.#memory.firstIndex();
+  get memoryLog(): Pick<PackedLog, 'entries' | 'term' | 'firstIndex' | 'bytes'> {
+    return this.#memory;
   }
 
   /** False if the core refuses the message, for example because the sender is no member. */
@@ -295,18 +297,13 @@ export class Driver {
 
   /** Removes the log up to `index`, which the synced state covers. */
   async compact(index: number, data: Uint8Array): Promise<void> {
-    if (
-      this.#stopped ||
-      this.#installing !== null ||
-      index < this.firstIndex ||
-      index > this.#memory.lastIndex()
-    )
-      return;
+    const isInLog = (): boolean => index >= this.#memory.firstIndex() && index <= this.#memory.lastIndex();
+    if (this.#stopped || this.#installing !== null || !isInLog()) return;
     const term = this.#memory.term(index);
     this.#lastCompaction = this.#options.log.restart({ index, term, data }, true);
     await this.#lastCompaction;
     // A snapshot may have replaced the log meanwhile.
-    if (index >= this.firstIndex && index <= this.#memory.lastIndex()) this.#memory.compact(index);
+    if (isInLog()) this.#memory.compact(index);
   }
 
   /** Stops sending and writing. Resolves when pending writes have ended. */

@@ -1,18 +1,22 @@
 import type { ConfState, Entry, HardState, Snapshot, Storage } from '../../raft/index.ts';
 import type { PackedLog } from './packed-log.ts';
+import type { Spool } from './spool.ts';
 
-/** The core's view of storage: the durable log, the configuration as of the applied index, and snapshots of the current state. */
+/** The core's view of storage: the spool and the durable log, the configuration as of the applied index, and snapshots of the current state. */
 export class LogView implements Storage {
   readonly #log: PackedLog;
+  readonly #spool: Spool;
   readonly #initial: { readonly hardState: HardState; readonly confState: ConfState };
   readonly #snapshot: () => Snapshot;
 
   constructor(
     log: PackedLog,
+    spool: Spool,
     initial: { readonly hardState: HardState; readonly confState: ConfState },
     snapshot: () => Snapshot,
   ) {
     this.#log = log;
+    this.#spool = spool;
     this.#initial = initial;
     this.#snapshot = snapshot;
   }
@@ -22,15 +26,15 @@ export class LogView implements Storage {
   }
 
   entries(lo: number, hi: number, maxBytes: number): readonly Entry[] {
-    return this.#log.entries(lo, hi, maxBytes);
+    return (lo < this.#log.firstIndex() ? this.#spool : this.#log).entries(lo, hi, maxBytes);
   }
 
   term(index: number): number {
-    return this.#log.term(index);
+    return (index + 1 < this.#log.firstIndex() ? this.#spool : this.#log).term(index);
   }
 
   firstIndex(): number {
-    return this.#log.firstIndex();
+    return this.#spool.firstIndex(this.#log.firstIndex());
   }
 
   lastIndex(): number {

@@ -78,6 +78,19 @@ export class PackedLog {
     return entries;
   }
 
+  /** The payload bytes of those entries of [lo, hi) that are in the log. */
+  bytes(lo: number, hi: number): number {
+    let bytes = 0;
+    for (let at = this.#runs.length - 1, run = this.#runs[at]; run !== undefined; run = this.#runs[--at]) {
+      const { first, offsets } = run;
+      const from = Math.max(lo, this.firstIndex(), first) - first;
+      const to = Math.min(hi - first, offsets.length - 1);
+      if (from < to) bytes += (offsets[to] ?? 0) - (offsets[from] ?? 0);
+      if (first <= lo) break;
+    }
+    return bytes;
+  }
+
   /** Replaces all entries from the first one's index on. Skips compacted indexes. */
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {

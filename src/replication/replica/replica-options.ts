@@ -15,6 +15,7 @@ import type { Identity } from '../storage/identity.ts';
 import type { AppliedSlice } from './applier.ts';
 import type { CompactionSettings } from './compaction.ts';
 import type { EngineTimings } from './driver.ts';
+import type { SpoolDisk } from './spool.ts';
 
 export interface ReplicaPorts<Result, Event> {
   applied(slice: AppliedSlice<Result, Event>): void;
@@ -44,7 +45,8 @@ export interface ReplicaOptions<Result, Event> {
   readonly activity: { readonly silenceMs: number };
   readonly formats?: EngineFormats;
   readonly compaction: CompactionSettings;
-  readonly diskSpace: Pick<DiskSpaceMonitor, 'acceptsProposals' | 'acceptsEntries'>;
+  readonly diskSpace: Pick<DiskSpaceMonitor, 'acceptsProposals' | 'acceptsEntries' | 'freeSpace'>;
+  readonly disk: SpoolDisk;
   readonly isOwn: (tag: ProposalTag) => boolean;
   readonly hasReaders?: (node: number) => boolean;
   /** Whether a request or a reader on this node may wait for committed entries. */

@@ -15,6 +15,7 @@ import { defaultFormats } from '../formats/versions.ts';
 import { FastestQuorum } from '../peers/fastest-quorum.ts';
 import { PeerOutbox } from '../peers/peer-outbox.ts';
 import type { PeerIdentity } from '../ports/peer-transport.ts';
+import { AcknowledgementGate } from './acknowledgement-gate.ts';
 import { Applier, type ApplierPorts } from './applier.ts';
 import { BlockingWrites } from './blocking-writes.ts';
 import { ClockStamps } from './clock-stamps.ts';
@@ -27,6 +28,7 @@ import type { KeptLog } from './recovery.ts';
 import type { ReplicaOptions, ReplicaPorts } from './replica-options.ts';
 import { loadCopy, storeCopy } from './snapshot-install.ts';
 import { SnapshotReceiver, SnapshotSender } from './snapshot-transfer.ts';
+import { SpoolKeeper } from './spool-keeper.ts';
 import { Successors } from './successors.ts';
 
 /** One running member of a cluster: the Raft core with its log, state machine, outgoing messages and snapshots. */
@@ -42,6 +44,10 @@ export class Replica<Result, Event> {
   readonly #hints: ElectionHints;
   readonly #stamps: ClockStamps;
   readonly #compaction: Compaction;
+  readonly #keeper: SpoolKeeper;
+  readonly #gate = new AcknowledgementGate(() =>
+    this.#driver.memoryLog.bytes(this.appliedIndex + 1, this.status().commit + 1),
+  );
   readonly #receiver: SnapshotReceiver;
   readonly #successors: Successors;
   readonly sender: SnapshotSender;
@@ -63,8 +69,15 @@ export class Replica<Result, Event> {
       defer: (action) => options.defer(() => this.#guard(action)),
       hasReaders: options.hasReaders ?? (() => true),
     });
+    this.#keeper = new SpoolKeeper({
+      ...options,
+      memoryLog: () => this.#driver.memoryLog,
+      peers: () => this.#driver.fullStatus().peers.filter(({ id }) => id !== identity.incarnation),
+      snapshotIndex: (member) => this.sender.indexFor(member),
+    });
+    const { spool } = this.#keeper;
     this.#driver = new Driver(
-      { member: identity.incarnation, timings, log, random, logger, ports: this.#driverPorts() },
+      { member: identity.incarnation, timings, log, spool, random, logger, ports: this.#driverPorts() },
       found,
     );
     this.#stamps.observeEntries(found.entries, this.#driver.status());
@@ -91,6 +104,7 @@ export class Replica<Result, Event> {
       ...options,
       self: identity.incarnation,
       peers: () => this.#driver.fullStatus().peers,
+      firstIndex: () => this.#driver.memoryLog.firstIndex(),
       directory: () => this.directory,
     });
     this.sender = this.#makeSender();
@@ -159,12 +173,12 @@ export class Replica<Result, Event> {
     const options = {
       settings: this.#options.compaction,
       store: this.#options.store,
-      firstIndex: () => this.#driver.firstIndex,
+      firstIndex: () => this.#driver.memoryLog.firstIndex(),
       appliedIndex: () => this.#applier.mark.index,
-      isSendingSnapshot: () => this.sender.busy,
-      peers: () =>
-        this.#driver.fullStatus().peers.filter(({ id }) => id !== this.#options.identity.incarnation),
-      compact: (index: number) => this.#driver.compact(index, this.#applier.mark.engine),
+      compact: async (index: number) => {
+        await this.#keeper.keep(index, this.#options.clock.monotonicMs());
+        await this.#driver.compact(index, this.#applier.mark.engine);
+      },
       fatal: (error: unknown) => this.#ports.fatal(error),
     };
     return new Compaction(options, bytes);
@@ -259,6 +273,8 @@ export class Replica<Result, Event> {
   run(): void {
     if (!this.#isUnusedFollower()) this.#applier.run();
     this.#driver.drain();
+    const due = this.#gate.takeDue();
+    if (due !== null) this.#outbox.add([due]);
     this.#outbox.flush();
     this.#compaction.check();
   }
@@ -278,6 +294,7 @@ export class Replica<Result, Event> {
     }
     this.#outbox.flushAll();
     this.sender.tick(nowMs);
+    this.#keeper.tick(nowMs);
   }
 
   /** The only voter needs no other node to lead. */
@@ -325,7 +342,7 @@ export class Replica<Result, Event> {
     this.#outbox.stop();
     this.#receiver.stop();
     this.#applier.stop();
-    await this.#driver.stop();
+    await Promise.all([this.#driver.stop(), this.#keeper.stop()]);
   }
 
   /** Stops, and returns the log with term and vote. A leader transfers leadership first. */
@@ -357,7 +374,7 @@ export class Replica<Result, Event> {
   }
 
   #send(messages: readonly Message[]): void {
-    this.#outbox.add(messages);
+    this.#outbox.add(this.#gate.pass(messages));
     for (const { type, to } of messages) if (type === 'MsgSnap') this.sender.announced(to);
   }
 

@@ -14,6 +14,8 @@ const MAX_SENDING = 4;
 
 interface Sending {
   readonly member: MemberId;
+  /** The copy is not older. Null until it is requested. */
+  readonly index: number | null;
   /** Null while the copy is being sent. */
   deadlineMs: number | null;
 }
@@ -33,21 +35,25 @@ export interface SenderOptions {
 export class SnapshotSender {
   readonly #options: SenderOptions;
   readonly #sending = new Map<MemberId, Sending>();
+  /** A stream can outlast the link, and so its entry in `#sending`. */
+  readonly #streams = new Set<Sending>();
 
   constructor(options: SenderOptions) {
     this.#options = options;
   }
 
-  get busy(): boolean {
-    return this.#sending.size > 0;
+  /** The position of the copy that a member is fetching or installing, at least; else null. */
+  indexFor(member: MemberId): number | null {
+    const stream = [...this.#streams].findLast((sending) => sending.member === member);
+    return (stream ?? this.#sending.get(member))?.index ?? null;
   }
 
   announced(member: MemberId): void {
-    this.#await(member, REQUEST_TIMEOUT_MS);
+    this.#await(member, null, REQUEST_TIMEOUT_MS);
   }
 
-  #await(member: MemberId, timeoutMs: number): void {
-    this.#sending.set(member, { member, deadlineMs: this.#options.clock.monotonicMs() + timeoutMs });
+  #await(member: MemberId, index: number | null, timeoutMs: number): void {
+    this.#sending.set(member, { member, index, deadlineMs: this.#options.clock.monotonicMs() + timeoutMs });
   }
 
   linkDown(member: MemberId): void {
@@ -74,8 +80,9 @@ export class SnapshotSender {
     const running = [...this.#sending.values()].filter(({ deadlineMs }) => deadlineMs === null).length;
     if (running >= MAX_SENDING) throw new CodedError('BUSY');
     const member = from.incarnation;
-    const sending = { member, deadlineMs: null };
+    const sending = { member, index: this.#options.store.mark?.index ?? 0, deadlineMs: null };
     this.#sending.set(member, sending);
+    this.#streams.add(sending);
     let complete = false;
     let copy: AsyncIterator<Uint8Array> | null = null;
     try {
@@ -85,11 +92,12 @@ export class SnapshotSender {
       for (let next = await copy.next(); next.done !== true; next = await copy.next()) yield next.value;
       complete = true;
     } finally {
-      // A reader may leave after the position. An unfinished copy would hold resources of the store.
-      await copy?.return?.();
-      if (complete) this.#await(member, ACKNOWLEDGE_TIMEOUT_MS);
+      this.#streams.delete(sending);
+      if (complete) this.#await(member, sending.index, ACKNOWLEDGE_TIMEOUT_MS);
       // The member may be fetching another copy by now.
       else if (this.#sending.get(member) === sending) this.#fail(member);
+      // A reader may leave after the position. An unfinished copy would hold resources of the store.
+      await copy?.return?.();
     }
   }
 }

@@ -10,6 +10,8 @@ export interface SuccessorsOptions {
   /** For how long a healthy member may have been silent. */
   readonly activity: { readonly silenceMs: number };
   readonly peers: () => readonly PeerStatus[];
+  /** Of the log in memory. */
+  readonly firstIndex: () => number;
   readonly directory: () => Directory;
 }
 
@@ -45,13 +47,16 @@ export class Successors {
     return successor?.id ?? null;
   }
 
-  /** Only a voter that was heard recently: writes stall while one that hangs is to take over. */
+  /** Only a voter that was heard recently and is not far behind: writes stall until it takes over. */
   bestHealthy(mayLead: (member: MemberId) => boolean): MemberId | null {
-    const { clock, activity } = this.#options;
+    const { clock, activity, firstIndex } = this.#options;
     const sinceMs = clock.monotonicMs() - activity.silenceMs;
     return this.best(
-      ({ id, state }) =>
-        mayLead(id) && state === 'replicate' && (this.lastReceivedMs(id) ?? sinceMs) > sinceMs,
+      ({ id, state, match }) =>
+        mayLead(id) &&
+        state === 'replicate' &&
+        match + 1 >= firstIndex() &&
+        (this.lastReceivedMs(id) ?? sinceMs) > sinceMs,
     );
   }
 }

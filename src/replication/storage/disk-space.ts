@@ -52,8 +52,7 @@ type MonitoredDisk = Pick<Disk, 'space' | 'findDeleted'>;
 
 export interface DiskSpaceMonitorOptions {
   readonly self: MemberId;
-  /** Omit to assume enough space. */
-  readonly disk?: MonitoredDisk;
+  readonly disk: MonitoredDisk;
   readonly diskSpace?: DiskSpaceLimits;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -107,7 +106,7 @@ export class DiskSpaceMonitor {
   }
 
   start(): void {
-    if (this.#options.disk !== undefined) void this.#check(this.#options.disk);
+    void this.#check(this.#options.disk);
   }
 
   stop(): void {

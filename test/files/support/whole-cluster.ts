@@ -89,6 +89,7 @@ export class WholeCluster {
     const transport = new MemoryTransport(this.network, { node: id, incarnation });
     const handle = createEngine<Result, ChatEvent>({
       ...directory,
+      disk,
       node: id,
       cluster: { name: 'test', nodes: this.ids.map((node) => ({ id: node, ...addressOf(node) })) },
       machine: chat,

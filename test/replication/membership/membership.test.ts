@@ -222,6 +222,9 @@ t.test('scenario 15: a pending proposal that a snapshot may cover ends as unknow
   const follower = cluster.followers[0];
   if (follower === undefined) throw new Error('no follower');
   const others = cluster.followers.filter((node) => node !== follower);
+  // Too little for a spool.
+  cluster.machineOf(led.id).disk.reportedSpace = { freeBytes: 2e8, totalBytes: 1e12 };
+  await cluster.clock.advance(1_000);
   // Drop the leader's bulk lane: proposals of the follower arrive, but entries do not come back.
   cluster.network.filter = (from, to, lane) => !(from === led.id && to === follower.id && lane === 'bulk');
   const waiting = follower.engine.propose(Buffer.from('covered'));

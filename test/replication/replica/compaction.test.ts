@@ -7,8 +7,6 @@ const settings: CompactionSettings = { entries: 20, bytes: 1_000, keepEntries: 1
 class FakeReplica {
   first = 1;
   applied = 0;
-  isSending = false;
-  peers: { state: 'probe' | 'replicate'; next: number }[] = [];
   syncedIndex = 0;
   readonly cuts: number[] = [];
   readonly faults: unknown[] = [];
@@ -22,8 +20,6 @@ class FakeReplica {
         store: this,
         firstIndex: () => this.first,
         appliedIndex: () => this.applied,
-        isSendingSnapshot: () => this.isSending,
-        peers: () => this.peers,
         compact: async (index) => {
           this.cuts.push(index);
           this.first = index + 1;
@@ -80,29 +76,22 @@ t.test(
   },
 );
 
-t.test(
-  'compaction: starts at a number of entries or bytes, which is higher while a snapshot is sent',
-  async (t) => {
-    const replica = new FakeReplica();
-    replica.applied = 19;
-    replica.compaction.check();
-    t.notOk(replica.isFlushing, 'below both limits');
-    replica.compaction.appended(1_000);
-    replica.isSending = true;
-    replica.compaction.check();
-    t.notOk(replica.isFlushing, 'the limits are four times as high while a snapshot is sent');
-    replica.isSending = false;
-    replica.compaction.check();
-    t.ok(replica.isFlushing, 'the limit of bytes is reached');
-    replica.applied = 100;
-    await replica.synced(19);
-    t.same(replica.cuts, [10], 'half of a short log is kept');
-    replica.applied = 29;
-    replica.compaction.check();
-    t.notOk(replica.isFlushing, 'the count of bytes restarts after a compaction');
-    t.same(replica.faults, []);
-  },
-);
+t.test('compaction: starts at a number of entries or bytes', async (t) => {
+  const replica = new FakeReplica();
+  replica.applied = 19;
+  replica.compaction.check();
+  t.notOk(replica.isFlushing, 'below both limits');
+  replica.compaction.appended(1_000);
+  replica.compaction.check();
+  t.ok(replica.isFlushing, 'the limit of bytes is reached');
+  replica.applied = 100;
+  await replica.synced(19);
+  t.same(replica.cuts, [10], 'half of a short log is kept');
+  replica.applied = 29;
+  replica.compaction.check();
+  t.notOk(replica.isFlushing, 'the count of bytes restarts after a compaction');
+  t.same(replica.faults, []);
+});
 
 t.test('compaction: reports a failure to compact the log', async (t) => {
   const faults: unknown[] = [];
@@ -112,8 +101,6 @@ t.test('compaction: reports a failure to compact the log', async (t) => {
       store: { syncedIndex: 30, flush: async () => undefined },
       firstIndex: () => 1,
       appliedIndex: () => 30,
-      isSendingSnapshot: () => false,
-      peers: () => [],
       compact: () => Promise.reject(new Error('no disk')),
       fatal: (error) => faults.push(error),
     },
@@ -122,23 +109,4 @@ t.test('compaction: reports a failure to compact the log', async (t) => {
   compaction.check();
   await new Promise((resolve) => setImmediate(resolve));
   t.match(faults, [{ message: 'no disk' }]);
-});
-
-t.test('compaction: waits for a peer that catches up, until the log has four times its size', async (t) => {
-  const cutsAt = async (applied: number, state: 'probe' | 'replicate', next: number) => {
-    const replica = new FakeReplica();
-    replica.applied = applied;
-    replica.peers = [
-      { state: 'replicate', next: applied + 1 },
-      { state, next },
-    ];
-    replica.compaction.check();
-    await replica.synced(applied + 5);
-    return replica.cuts;
-  };
-  t.same(await cutsAt(79, 'replicate', 69), []);
-  t.same(await cutsAt(79, 'replicate', 70), [69], 'entries that are applied meanwhile do not overtake it');
-  t.same(await cutsAt(80, 'replicate', 5), [75]);
-  t.same(await cutsAt(30, 'probe', 5), [25], 'one that does not answer');
-  t.same(await cutsAt(30, 'replicate', 0), [25], 'one that needs a snapshot anyway');
 });

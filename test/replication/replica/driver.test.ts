@@ -1,10 +1,13 @@
 /** The Raft core and its log, without an engine. */
+
 import t from 'tap';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { seededRandom } from '../../../src/base/prng.ts';
 import { makeMessage } from '../../../src/raft/index.ts';
 import { Driver, type DriverPorts } from '../../../src/replication/replica/driver.ts';
+import { Spool } from '../../../src/replication/replica/spool.ts';
 import type { LogStore } from '../../../src/wal/log-store.ts';
+import { MemoryDisk } from '../../harness/memory-disk.ts';
 import { settle } from '../../harness/virtual-clock.ts';
 
 const ports: DriverPorts = {
@@ -50,6 +53,7 @@ function driverOn(log: HeldLog, commit: number, other: Partial<DriverPorts> = {}
       member: 11,
       timings: { tickMs: 10, heartbeatTicks: 1, electionTicks: 10 },
       log: log as unknown as LogStore,
+      spool: new Spool(new MemoryDisk(), ports.fatal),
       random: seededRandom(1),
       logger: silentLogger,
       ports: { ...ports, ...other },

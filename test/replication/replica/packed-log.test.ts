@@ -54,6 +54,9 @@ t.test('packed log: answers like MemoryLog, and later changes leave its answers 
         outcomeOf(() => each.entries(lo, hi, maxBytes)),
       ];
       answers.push([read(log), read(model)]);
+      const all = model.entries(model.firstIndex(), model.lastIndex() + 1, Number.POSITIVE_INFINITY);
+      const within = all.filter(({ index }) => index >= lo && index < hi);
+      answers.push([log.bytes(lo, hi), within.reduce((sum, { data }) => sum + data.length, 0)]);
     }
     t.doesNotThrow(() => {
       for (const [found, wanted] of answers) deepStrictEqual(found, wanted);

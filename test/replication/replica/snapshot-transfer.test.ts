@@ -122,9 +122,9 @@ t.test('snapshot sender: the late end of an abandoned copy does not fail the nex
   await abandoned.next();
   await next.next();
   await abandoned.return(undefined);
-  t.strictSame([failures, sender.busy], [0, true]);
+  t.strictSame([failures, sender.indexFor(22)], [0, 9]);
   await next.return(undefined);
-  t.strictSame([failures, sender.busy], [1, false]);
+  t.strictSame([failures, sender.indexFor(22)], [1, null]);
 });
 
 t.test('snapshot sender: an acknowledged copy that no longer reaches the log fails at once', async (t) => {

@@ -121,6 +121,7 @@ export class InProcessCluster {
       log,
       store,
       discarded,
+      disk,
       machine,
       isLoaded,
       transport,
