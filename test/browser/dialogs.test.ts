@@ -90,6 +90,31 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
     await page.close();
   });
 
+  t.test('page: a dialog says why its content could not be loaded', async (t) => {
+    const { page } = await registerOn(env, 'kim', 1);
+    await page.routeWebSocket(/\/ws$/, (socket) => {
+      const server = socket.connectToServer();
+      socket.onMessage((frame) =>
+        server.send(`${frame}`.replace(/"op":"(profile|hooks)"/g, '"op":"members","group":"missing"')),
+      );
+    });
+    await page.reload();
+    const press = (name: string | RegExp) => page.getByRole('button', { name, exact: true }).click();
+    const alert = page.getByRole('dialog').getByRole('alert').filter({ hasText: /group/ });
+    await press(/, Account$/);
+    await press('Profile and account');
+    await t.resolves(alert.waitFor(), 'the profile');
+    await page.keyboard.press('Escape');
+    await press('New group');
+    await page.getByRole('dialog', { name: 'New group' }).waitFor();
+    await say(page, 'crew');
+    await page.getByLabel(/^Message to #?crew/).waitFor();
+    await press(/^Group details/);
+    await page.getByRole('tab', { name: 'Integrations' }).click();
+    await t.resolves(alert.waitFor(), 'the webhooks');
+    await page.close();
+  });
+
   t.test('page: a dialog that opens while another one closes stays open', async (t) => {
     const { page, errors } = await registerOn(env, 'fay', 1);
     // Both in one task of the page, as with fast input on a busy machine: the `close` event of the first dialog arrives after the key.

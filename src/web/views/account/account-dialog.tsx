@@ -5,6 +5,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Profile } from '../../../protocol/requests.ts';
 import { personOf } from '../../model/directory.ts';
 import { toProfilePicture } from '../../platform/file-blobs.ts';
+import { failureText } from '../../texts/texts.ts';
 import { useApp, useSelect, useTexts, useViewContext } from '../context.ts';
 import { Avatar } from '../controls/avatar.tsx';
 import { ConfirmButton } from '../controls/confirm-button.tsx';
@@ -93,10 +94,12 @@ function PictureForm(): JSX.Element {
 function ProfileForm(): JSX.Element {
   const app = useApp();
   const texts = useTexts();
+  const [loadError, setLoadError] = useState<string | null>(null);
   const [profile, setProfile] = useState<Profile | null>(null);
   const { isBusy, isDone, error, run } = useRequest();
   useEffect(() => {
     void app.client.profile().then((outcome) => {
+      setLoadError(failureText(texts, outcome));
       if (outcome.kind === 'receipt') setProfile(outcome.value);
     });
   }, []);
@@ -114,7 +117,7 @@ function ProfileForm(): JSX.Element {
         autocomplete="off"
       />
       <Field name="email" label={texts.account.email} value={profile?.email ?? ''} autocomplete="email" />
-      <FormMessages error={error} done={isDone ? texts.account.saved : ''} />
+      <FormMessages error={error ?? loadError} done={isDone ? texts.account.saved : ''} />
       <button type="submit" class="primary" disabled={isBusy || profile === null}>
         {texts.account.save}
       </button>

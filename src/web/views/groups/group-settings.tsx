@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { ChangeRequest } from '../../../protocol/operations.ts';
 import type { HookEntry } from '../../../protocol/requests.ts';
+import { failureText } from '../../texts/texts.ts';
 import { useSelect, useViewContext } from '../context.ts';
 import { ConfirmButton } from '../controls/confirm-button.tsx';
 import { CopyField } from '../controls/copy-field.tsx';
@@ -96,11 +97,13 @@ export function GroupWebhooks({ group }: GroupProps): JSX.Element {
   const words = texts.webhooks;
   const to = `#${group.name}`;
   const me = useSelect((state) => state.me);
+  const [loadError, setLoadError] = useState<string | null>(null);
   const [hooks, setHooks] = useState<readonly HookEntry[]>([]);
   const [shown, setShown] = useState<{ readonly name: string; readonly url: string } | null>(null);
   const { isBusy, error, run } = useRequest();
   const load = async (): Promise<void> => {
     const outcome = await app.client.ask({ op: 'hooks' });
+    setLoadError(failureText(texts, outcome));
     if (outcome.kind === 'receipt') setHooks(outcome.value.hooks.filter((hook) => hook.to === to));
   };
   useEffect(() => void load(), [to]);
@@ -127,7 +130,7 @@ export function GroupWebhooks({ group }: GroupProps): JSX.Element {
           {texts.group.create}
         </button>
       </Form>
-      <FormMessages error={error} />
+      <FormMessages error={error ?? loadError} />
       {shown !== null && <CopyField label={words.url(shown.name)} value={shown.url} texts={texts.copy} />}
       <ul class="programs">
         {hooks.map(({ id, name, url, by }) => (
