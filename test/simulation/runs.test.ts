@@ -26,7 +26,7 @@ t.test(
         if (seed === 101) t.same(await simulateSeed(options), report, 'the same report and trace');
         t.same(report.findings, [], `${profile}, seed ${seed}`);
         t.ok((report.outcomes.get('send: receipt') ?? 0) > 5, 'messages were acknowledged');
-        }
+      }
     }
   },
 );

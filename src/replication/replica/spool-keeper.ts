@@ -1,12 +1,16 @@
+import { MIB } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { MemberId, PeerStatus } from '../../raft/index.ts';
 import type { DiskSpaceMonitor } from '../storage/disk-space.ts';
 import type { CompactionSettings } from './compaction.ts';
+import type { PackedLog } from './packed-log.ts';
 import { Spool, type SpoolDisk, type SpoolSource } from './spool.ts';
 
 /** Of `compaction.bytes`. */
 const MAX_BYTES_FACTOR = 64;
 const MAX_FILES = 16_384;
+/** Entries stay in memory until they are in the spool. */
+const MAX_BACKLOG_BYTES = 64 * MIB;
 /** For a peer that neither receives a snapshot nor acknowledges entries. */
 const PATIENCE_MS = 60_000;
 
@@ -17,7 +21,7 @@ export interface SpoolKeeperOptions {
   readonly diskSpace: Pick<DiskSpaceMonitor, 'freeSpace'>;
   readonly compaction: Pick<CompactionSettings, 'bytes'>;
   readonly logger: Logger;
-  readonly memoryLog: () => SpoolSource;
+  readonly memoryLog: () => SpoolSource & Pick<PackedLog, 'bytes'>;
   /** The other members and observers; empty unless this node leads. */
   readonly peers: () => readonly Peer[];
   /** The position of the snapshot that a member is fetching or installing, at least; else null. */
@@ -31,8 +35,8 @@ export interface SpoolKeeperOptions {
 export class SpoolKeeper {
   readonly spool: Spool;
   readonly #options: SpoolKeeperOptions;
-  /** The peers for which entries are kept, with the time of their last progress. */
-  #served = new Map<MemberId, { readonly index: number; readonly sinceMs: number }>();
+  /** How far the peers have come, and until when the following entries are kept for them. */
+  #claims = new Map<MemberId, { readonly index: number; readonly untilMs: number }>();
   #appending: Promise<void> = Promise.resolve();
   #stopped = false;
 
@@ -48,6 +52,8 @@ export class SpoolKeeper {
     const log = this.#options.memoryLog();
     const lo = Math.max(this.#neededAfter(nowMs) + 1, log.firstIndex());
     if (lo > index || this.#stopped) return;
+    if (log.bytes(lo, index + 1) > 2 * this.#options.compaction.bytes + MAX_BACKLOG_BYTES)
+      return this.#giveUp('the log grows faster than the spool is written');
     this.#appending = this.spool.append(log, lo, index + 1, () => !this.#stopped && this.#checkRoom());
     await this.#appending;
   }
@@ -62,24 +68,26 @@ export class SpoolKeeper {
     await this.spool.close();
   }
 
-  /** No peer that is served needs entries up to here. */
+  /** Renews the claims. None of them needs entries up to the returned index. */
   #neededAfter(nowMs: number): number {
     const { memoryLog, peers, snapshotIndex } = this.#options;
     const logFirst = memoryLog().firstIndex();
-    const before = this.#served;
-    this.#served = new Map();
+    const before = this.#claims;
+    this.#claims = new Map();
     for (const { id, state, match } of peers()) {
       const copied = snapshotIndex(id);
-      const known = before.get(id);
-      const index = Math.max(match, copied ?? 0, known?.index ?? 0);
-      if (index + 1 < this.spool.firstIndex(logFirst)) continue;
+      const known = before.get(id) ?? { index: match, untilMs: nowMs };
+      const index = Math.max(match, copied ?? 0, known.index);
       const isInLog = index + 1 >= logFirst;
-      const advances = copied !== null || (isInLog ? state === 'replicate' : index > (known?.index ?? index));
-      if (advances) this.#served.set(id, { index, sinceMs: nowMs });
-      else if (known !== undefined && !isInLog && nowMs < known.sinceMs + PATIENCE_MS)
-        this.#served.set(id, known);
+      const advances = copied !== null || (isInLog ? state === 'replicate' : index > known.index);
+      if (advances) this.#claims.set(id, { index, untilMs: nowMs + PATIENCE_MS });
+      else if (!isInLog) this.#claims.set(id, known);
     }
-    return Math.min(...[...this.#served.values()].map(({ index }) => index));
+    const first = this.spool.firstIndex(logFirst);
+    const valid = [...this.#claims.values()].filter(
+      ({ index, untilMs }) => index + 1 >= first && nowMs < untilMs,
+    );
+    return Math.min(...valid.map(({ index }) => index));
   }
 
   /** Empties a spool that may not grow. */
@@ -89,9 +97,13 @@ export class SpoolKeeper {
     const isFull = this.spool.bytes >= MAX_BYTES_FACTOR * compaction.bytes || this.spool.files >= MAX_FILES;
     // Free space is measured less often than files are written.
     if (!isFull && freeBytes > 2 * (lowBytes + compaction.bytes)) return true;
-    this.spool.release(Number.POSITIVE_INFINITY);
-    this.#warn(isFull ? 'the spool is full' : 'too little disk space');
+    this.#giveUp(isFull ? 'the spool is full' : 'too little disk space');
     return false;
+  }
+
+  #giveUp(reason: string): void {
+    this.spool.release(Number.POSITIVE_INFINITY);
+    this.#warn(reason);
   }
 
   #warn(reason: string): void {
