@@ -61,6 +61,16 @@ t.test('catching up: one snapshot is enough although the link breaks meanwhile',
   await expectSnapshots(1);
 });
 
+t.test('catching up: one snapshot is enough although its acknowledgement is lost', async (t) => {
+  const { cluster, led, id, resume, expectSnapshots } = await duringSnapshot(t);
+  cluster.network.disconnect(led.id, id);
+  resume();
+  await cluster.until('the snapshot is installed', () => cluster.node(id).resets.length > 0);
+  await write(cluster, 50);
+  cluster.network.reconnect(led.id, id);
+  await expectSnapshots(1);
+});
+
 type Stage = Awaited<ReturnType<typeof duringSnapshot>>;
 const losses: Record<string, (stage: Stage) => Promise<unknown>> = {
   'has a flipped bit': async ({ disk }) => {

@@ -41,7 +41,13 @@ export class LogView implements Storage {
     return this.#log.lastIndex();
   }
 
+  /**
+   * Only announces a copy, which brings its own position. This one is the oldest from which the log continues: a peer that has reached it
+   * without the leader's knowledge then says so, and fetches nothing.
+   */
   snapshot(): Snapshot {
-    return this.#snapshot();
+    const { meta, data } = this.#snapshot();
+    const index = this.firstIndex() - 1;
+    return { meta: { ...meta, index, term: this.term(index) }, data };
   }
 }
