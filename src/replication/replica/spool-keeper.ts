@@ -29,8 +29,8 @@ export interface SpoolKeeperOptions {
 }
 
 /**
- * Decides which compacted entries a leader keeps in its spool: those that a peer needs which receives entries or a snapshot. Copying a large
- * state takes longer than filling the log, so that peer would otherwise need one snapshot after the other.
+ * Decides which compacted entries a leader keeps in its spool: those for peers that are receiving entries or a snapshot. Copying a large
+ * state takes longer than filling the log, so such a peer would otherwise need one snapshot after the other.
  */
 export class SpoolKeeper {
   readonly spool: Spool;
