@@ -48,7 +48,7 @@ const program = {
   lineLimit: 200,
   // They are in licenses.txt. With one character beyond ASCII, a file is decoded more slowly.
   legalComments: 'none',
-  // Only a checkout has the maps.
+  // The maps are used only in a checkout, which has the sources.
   sourcesContent: false,
   write: false,
 } as const satisfies BuildOptions;

@@ -8,7 +8,7 @@ interface Pending {
 
 export class VirtualClock implements Clock {
   #nowMs = 0;
-  /** The next one last. */
+  /** Sorted so that the last timer fires first. */
   readonly #pending: Pending[] = [];
 
   monotonicMs(): number {

@@ -1,6 +1,6 @@
 /** Groups test files into processes. Files of one folder load and optimize mostly the same code, which is half of the CPU time of a short one. */
 
-/** Of the time of all files. Small enough that the last processes end together. */
+/** A batch's largest share of the time of all files. Small enough that the last processes end together. */
 const batchShare = 1 / 7;
 const minBatchSeconds = 40;
 

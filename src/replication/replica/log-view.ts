@@ -42,8 +42,8 @@ export class LogView implements Storage {
   }
 
   /**
-   * Only announces a copy, which brings its own position. This one is the oldest from which the log continues: a peer that has reached it
-   * without the leader's knowledge then says so, and fetches nothing.
+   * The core's snapshot message only tells a peer to fetch the current state. It names the position just before the first entry, so a
+   * peer that has already committed that far acknowledges it and fetches nothing.
    */
   snapshot(): Snapshot {
     const { meta, data } = this.#snapshot();

@@ -14,7 +14,7 @@ const MAX_SENDING = 4;
 
 interface Sending {
   readonly member: MemberId;
-  /** The copy is not older. Null until it is requested. */
+  /** Lower bound for the index of the copy. Null until the member requests it. */
   readonly index: number | null;
   /** Null while the copy is being sent. */
   deadlineMs: number | null;
@@ -42,7 +42,7 @@ export class SnapshotSender {
     this.#options = options;
   }
 
-  /** The position of the copy that a member is fetching or installing, at least; else null. */
+  /** Lower bound for the index of the copy that a member is fetching or installing; null if there is none. */
   indexFor(member: MemberId): number | null {
     const stream = [...this.#streams].findLast((sending) => sending.member === member);
     return (stream ?? this.#sending.get(member))?.index ?? null;

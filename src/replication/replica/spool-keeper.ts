@@ -6,12 +6,12 @@ import type { CompactionSettings } from './compaction.ts';
 import type { PackedLog } from './packed-log.ts';
 import { Spool, type SpoolDisk, type SpoolSource } from './spool.ts';
 
-/** Of `compaction.bytes`. */
+/** The largest spool, as a multiple of `compaction.bytes`. */
 const MAX_BYTES_FACTOR = 64;
 const MAX_FILES = 16_384;
 /** Entries stay in memory until they are in the spool. */
 const MAX_BACKLOG_BYTES = 64 * MIB;
-/** For a peer that neither receives a snapshot nor acknowledges entries. */
+/** How long entries are kept for a peer that neither receives a snapshot nor acknowledges entries. */
 const PATIENCE_MS = 60_000;
 
 type Peer = Pick<PeerStatus, 'id' | 'state' | 'match'>;
@@ -24,7 +24,7 @@ export interface SpoolKeeperOptions {
   readonly memoryLog: () => SpoolSource & Pick<PackedLog, 'bytes'>;
   /** The other members and observers; empty unless this node leads. */
   readonly peers: () => readonly Peer[];
-  /** The position of the snapshot that a member is fetching or installing, at least; else null. */
+  /** See `SnapshotSender.indexFor`. */
   readonly snapshotIndex: (member: MemberId) => number | null;
 }
 

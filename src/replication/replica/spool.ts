@@ -8,7 +8,7 @@ import { encodeEntries, readEntries } from '../formats/message-codec.ts';
 
 export const SPOOL_DIRECTORY = 'spool';
 const FILE_BYTES = 1 * MIB;
-/** Written or read at a time. Leaves one of the four threads of Node.js to the log. */
+/** Fewer than the four threads in the pool of Node.js, which also writes the log. */
 const FILES_AT_ONCE = 3;
 
 export type SpoolDisk = Pick<Disk, 'makeDirectory' | 'open' | 'read' | 'remove'>;
@@ -28,7 +28,7 @@ interface SpoolFile {
 }
 
 /**
- * Compacted entries in temporary files. They are not synced and do not outlast the process: without them, a peer needs a snapshot.
+ * Compacted entries in temporary files. They are not synced, and the next start removes them. Losing them costs a peer a snapshot.
  *
  * Invariant: the files have no gap between them.
  */
@@ -38,7 +38,7 @@ export class Spool {
   readonly #files: SpoolFile[] = [];
   #bytes = 0;
   #created = 0;
-  /** The files of a process that crashed are removed. */
+  /** Resolves when the files of an earlier process are removed. */
   readonly #cleared: Promise<void>;
   #removals: Promise<void>;
 
