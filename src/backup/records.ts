@@ -14,6 +14,8 @@ export interface BackupHead {
   readonly madeMs: number;
   /** Log index of the state. */
   readonly index: number;
+  /** Term of that entry. Absent from the backups of older versions. */
+  readonly term?: number;
   /** Approximate size of all files, for a progress bar. */
   readonly fileBytes: number;
 }
@@ -128,6 +130,7 @@ function parseHead(value: Readonly<Record<string, unknown>>): BackupHead {
     node: parseCount(value, 'node'),
     madeMs: parseCount(value, 'madeMs'),
     index: parseCount(value, 'index'),
+    ...(value.term === undefined ? {} : { term: parseCount(value, 'term') }),
     fileBytes: parseCount(value, 'fileBytes'),
   };
 }

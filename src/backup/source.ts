@@ -45,7 +45,8 @@ async function* recordsOf(options: BackupSourceOptions): AsyncGenerator<BackupRe
   const manifests = new Set<string>();
   let frames = 0;
   try {
-    yield { kind: 'head', head: { version: 1, cluster, node, madeMs, index: mark.index, fileBytes } };
+    const { index, term } = mark;
+    yield { kind: 'head', head: { version: 1, cluster, node, madeMs, index, term, fileBytes } };
     const reader = new FrameReader();
     for (let next = await copy.next(); next.done !== true; next = await copy.next()) {
       const frame = next.value;

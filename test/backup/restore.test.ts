@@ -59,7 +59,7 @@ t.test('backup: contains the state at one log index and each file once', async (
   const cluster = await smallCluster(t);
   const records = await recordsOf(cluster);
   const { head, end } = await read(records);
-  t.match(head, { cluster: 'small', node: 2, index: cluster.mark.index });
+  t.match(head, { cluster: 'small', node: 2, index: cluster.mark.index, term: cluster.mark.term });
   t.strictSame({ pieces: end.pieces, missing: end.missing }, { pieces: 2, missing: 0 });
   t.equal(cluster.holds, 0, 'chunks may be removed again');
 });

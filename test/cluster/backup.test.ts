@@ -61,7 +61,22 @@ async function exportNow(): Promise<string> {
   return text;
 }
 
-/** After the loss of the majority, the directory of one node, which stays unchanged, yields everything acknowledged. */
+/** Chooses as the manual says: by term, then by index. */
+async function bestSurvivor(ids: readonly number[]): Promise<string> {
+  const ends = [];
+  for (const id of ids) {
+    const directory = cluster.dataPath(id);
+    const { text } = await runAdmin(cluster, 'backup', `${backupPath}-${id}`, '--survivor', directory);
+    const [term, index] = [/ends in term (\d+)/, /log index (\d+)/].map((form) =>
+      Number(form.exec(text)?.[1]),
+    );
+    if (!term || !index) throw new Error(text);
+    ends.push({ directory, term, index });
+  }
+  return ends.reduce((a, b) => ((a.term - b.term || a.index - b.index) >= 0 ? a : b)).directory;
+}
+
+/** The directory stays unchanged, and yields everything acknowledged. */
 async function checkSurvivor(t: Test, directory: string, acknowledged: number): Promise<void> {
   const names = await readdir(join(directory, '..'));
   const survivor = await openSurvivor(directory, systemClock);
@@ -137,6 +152,9 @@ t.test(
     const made = await runAdmin(cluster, 'backup', backupPath, '--json');
     t.equal(made.code, 0, made.text);
     t.ok(sent > before, 'users kept sending during the backup');
+    await cluster.end(2, 'SIGKILL');
+    const withNode2 = sent;
+    await until('messages that node 2 lacks', waitMs, () => sent > withNode2 + 8);
     isLoaded = false;
     await Promise.all(load);
     await Promise.all([ann, bob].map((client) => client.close()));
@@ -146,7 +164,8 @@ t.test(
 
     const acknowledged = sent;
     for (const id of cluster.runningIds) await cluster.end(id, 'SIGKILL');
-    await checkSurvivor(t, cluster.dataPath(2), acknowledged);
+    // Any two of three nodes include one that has everything.
+    await checkSurvivor(t, await bestSurvivor([2, 3]), acknowledged);
     const world = await replayed(cluster.dataPath(node), index);
     const expected = (await exported(world, await filesOf(cluster.dataPath(node))))
       .map((item) => `${JSON.stringify(item)}\n`)

@@ -238,12 +238,11 @@ function report(
   { head, end, bytes }: BackupSummary,
   print: (text: string) => void,
 ): void {
-  const { cluster, index, madeMs, node } = head;
+  const { cluster, index, term, madeMs, node } = head;
   const made = new Date(madeMs).toISOString();
   if (args.has('json')) {
-    print(
-      JSON.stringify({ file, cluster, node, index, made, bytes, pieces: end.pieces, missing: end.missing }),
-    );
+    const { pieces, missing } = end;
+    print(JSON.stringify({ file, cluster, node, index, term, made, bytes, pieces, missing }));
     return;
   }
   const files = `${end.pieces} parts of files`;
@@ -251,6 +250,10 @@ function report(
   const name = file === standard ? 'The backup' : file;
   print(
     `${name}: cluster ${cluster} at log index ${index}, ${made}; ${formatBytes(bytes)}, ${files}${lost}. It is whole.`,
+  );
+  if (args.text('survivor') === undefined) return;
+  printNote(
+    `The log ends in term ${term}. Of several survivors, use the highest term, then the highest index.`,
   );
 }
 
