@@ -2,85 +2,112 @@
  * Creates a backup from the data directory of a stopped node, for when a majority of the voters is lost. Works on a
  * copy: the directory is not changed, because the node may still be needed if the lost nodes return.
  */
-import { cp } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Clock } from '../base/clock.ts';
+import { codedDisk } from '../base/coded-disk.ts';
 import { CodedError } from '../base/errors.ts';
+import { errorCodeOf } from '../base/system-error.ts';
 import { ChatMachine } from '../chat/machine.ts';
-import { ChunkStore } from '../files/chunk-store.ts';
-import { applyTail } from '../replication/replica/tail.ts';
+import { pathOf } from '../files/chunk-store.ts';
+import { addressOf } from '../files/digest.ts';
+import { applyTail, findTail } from '../replication/replica/tail.ts';
 import {
   type DataDirectory,
+  type DataDirectoryOptions,
   LOG_DIRECTORY,
   openDataDirectory,
 } from '../replication/storage/data-directory.ts';
 import { ownerOf } from '../replication/storage/identity.ts';
-import { checkUnlocked } from '../store/repair.ts';
+import { LogDamage } from '../wal/damage.ts';
 import { nodeDisk } from '../wal/node-disk.ts';
-import { backupRecords } from './source.ts';
+import { type BackupFiles, backupRecords } from './source.ts';
+import { makeWorkingCopy } from './working-copy.ts';
 
 export interface Survivor {
   readonly records: AsyncIterable<Uint8Array>;
+  /** Why the log could not be used, so that the records have only the stored state. Null if it was used. */
+  readonly logDamage: string | null;
   /** Removes the copy. */
   close(): Promise<void>;
 }
 
-/** Rejects with CodedError DATA_LOCKED if the node is running, or with DATA_DAMAGED or DATA_FOREIGN. */
-export async function openSurvivor(root: string, clock: Clock): Promise<Survivor> {
-  const disk = nodeDisk(root);
-  const owner = await ownerOf(disk);
+/**
+ * The copy is made in `scratch`, or else beside `root`. Rejects with CodedError DATA_LOCKED if the node is running, or with DATA_DAMAGED,
+ * DATA_FOREIGN, DATA_NEWER or DISK_FAILED.
+ */
+export async function openSurvivor(root: string, clock: Clock, scratch?: string): Promise<Survivor> {
+  const owner = await ownerOf(codedDisk(nodeDisk(root)));
   if (owner === null) throw new CodedError('DATA_FOREIGN', `${root} is not the data directory of a node.`);
-  await checkUnlocked({ root, disk, clock });
-  const copy = `${root}.saving`;
-  const remove = (): Promise<void> => nodeDisk(dirname(copy)).remove(basename(copy));
-  await remove();
-  try {
-    for (const name of await disk.list('.')) {
-      if (isNeeded(name)) await cp(join(root, name), join(copy, name), { recursive: true });
+  const copy = `${scratch === undefined ? root : join(scratch, `node-${owner.node}`)}.saving`;
+  let data: OpenCopy | undefined;
+  const close = async (): Promise<void> => {
+    try {
+      await data?.log.close();
+      await data?.store.close();
+    } finally {
+      await remove(copy);
     }
-    const random53 = (): number => 0;
-    const data = await openDataDirectory({ root: copy, disk: nodeDisk(copy), clock, ...owner, random53 });
-    const records = await recordsOf(data, await chunksOf(root), owner, clock);
-    const close = async (): Promise<void> => {
-      await data.log.close();
-      await data.store.close();
-      await remove();
-    };
-    return { records, close };
+  };
+  await remove(copy);
+  try {
+    await makeWorkingCopy(root, copy);
+    data = await openCopy({ root: copy, disk: nodeDisk(copy), clock, ...owner, random53: () => 0 });
+    const { store, discarded } = data;
+    const { entries, damage } = await findTail(data);
+    const machine = new ChatMachine();
+    await machine.load(store.rows());
+    if ((await applyTail({ store, entries, machine })) === null) {
+      const why =
+        discarded === null ? 'The node has no state.' : `The state is damaged: ${discarded.message}`;
+      throw new CodedError('DATA_DAMAGED', `${why} Use another node's directory, or a backup.`);
+    }
+    const nowMs = Math.floor(clock.wallMs());
+    const fileBytes = machine.files.clusterBytes;
+    const records = backupRecords({ store, files: filesIn(root), ...owner, nowMs, fileBytes });
+    return { records, logDamage: data.logDamage ?? damage, close };
   } catch (error) {
-    await remove();
+    // The first error is the cause.
+    await close().catch(() => undefined);
     throw error;
   }
 }
 
-async function recordsOf(
-  { store, log, discarded }: DataDirectory,
-  chunks: ChunkStore,
-  owner: { readonly cluster: string; readonly node: number },
-  clock: Clock,
-): Promise<AsyncIterable<Uint8Array>> {
-  const machine = new ChatMachine();
-  await machine.load(store.rows());
-  const mark = await applyTail({ store, log, machine });
-  if (mark === null) {
-    const why = discarded === null ? 'The node has no state.' : `The state is damaged: ${discarded.message}`;
-    throw new CodedError('DATA_DAMAGED', `${why} Use another node's directory.`);
+interface OpenCopy extends DataDirectory {
+  readonly logDamage: string | null;
+}
+
+/** Without the log if that is damaged. A node would refuse it and copy from the others, but here there are none. */
+async function openCopy(options: DataDirectoryOptions): Promise<OpenCopy> {
+  try {
+    return { ...(await openDataDirectory(options)), logDamage: null };
+  } catch (error) {
+    const cause = error instanceof CodedError ? error.cause : null;
+    if (!(cause instanceof CodedError) || cause.code !== 'DATA_DAMAGED') throw error;
+    if (cause instanceof LogDamage && cause.kind === 'version') throw error;
+    // The cause lacks the advice to replace the node.
+    if (!(cause instanceof LogDamage)) throw cause;
+    await options.disk.remove(LOG_DIRECTORY);
+    return { ...(await openDataDirectory(options)), logDamage: cause.message };
   }
+}
+
+/** Reads chunks in place. A `ChunkStore` would remove those that are damaged. */
+function filesIn(root: string): BackupFiles {
+  const disk = codedDisk(nodeDisk(root));
   const read = async (address: string): Promise<Uint8Array> => {
-    const content = await chunks.read(address);
-    if (content === null) throw new CodedError('UNAVAILABLE');
-    return content;
+    const content = await disk.read(pathOf(address)).catch((error: CodedError) => {
+      if (error.code === 'DATA_DAMAGED' || errorCodeOf(error.cause) === 'EIO') return null;
+      throw error;
+    });
+    if (content !== null && addressOf(content) === address) return content;
+    throw new CodedError('UNAVAILABLE');
   };
-  const files = { hold: () => () => undefined, reader: { read } };
-  const nowMs = Math.floor(clock.wallMs());
-  return backupRecords({ store, files, ...owner, nowMs, fileBytes: machine.files.clusterBytes });
+  return { hold: () => () => undefined, reader: { read } };
 }
 
-function chunksOf(root: string): Promise<ChunkStore> {
-  return ChunkStore.open({ disk: nodeDisk(root), hasFreeSpace: async () => false, onLost: () => undefined });
-}
-
-/** The files to copy. Chunks are read in place. */
-function isNeeded(name: string): boolean {
-  return name === 'identity.json' || name === LOG_DIRECTORY || /^(CURRENT-STATE|state-\d+)$/.test(name);
+async function remove(copy: string): Promise<void> {
+  // A read-only file system refuses to remove even a missing file.
+  if (existsSync(copy)) await rm(copy, { recursive: true });
 }

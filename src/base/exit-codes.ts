@@ -17,6 +17,7 @@ const byCode: Partial<Record<ErrorCode, number>> = {
   PORT_IN_USE: 69,
   DISK_FAILED: EXIT_DISK_FAILED,
   DATA_LOCKED: 75,
+  NODE_IN_USE: 75,
   KEY_MISSING: 77,
   KEY_WRONG: 77,
   CONFIG_INVALID: 78,

@@ -7,7 +7,6 @@ import { BackupReader, type BackupSink } from '../../src/backup/reader.ts';
 import { type BackupRecord, encodeRecord, RecordReader } from '../../src/backup/records.ts';
 import { RESTORE_GAP, Restorer } from '../../src/backup/restorer.ts';
 import { backupRecords } from '../../src/backup/source.ts';
-import { openSurvivor } from '../../src/backup/survivor.ts';
 import { systemClock } from '../../src/base/system-clock.ts';
 import { ChatMachine } from '../../src/chat/machine.ts';
 import { ChunkStore } from '../../src/files/chunk-store.ts';
@@ -164,28 +163,6 @@ t.test(
     await again.commit();
     t.strictSame(await names(), ['node-2']);
     await t.rejects(Restorer.begin(target), { code: 'DATA_FOREIGN', message: /is not empty/ });
-  },
-);
-
-t.test(
-  'survivor: backs up a stopped node and rejects a running node or a directory without data',
-  async (t) => {
-    await t.rejects(openSurvivor(t.testdir({}), systemClock), { code: 'DATA_FOREIGN' });
-    const { root, target, names } = restoreTarget(t);
-    const restorer = await Restorer.begin(target);
-    await read(await recordsOf(await smallCluster(t)), restorer);
-    await restorer.commit();
-    const owner = { cluster: 'new', node: 2, random53 };
-    const running = await openDataDirectory({ ...owner, root, disk: nodeDisk(root), clock: systemClock });
-    await t.rejects(openSurvivor(root, systemClock), { code: 'DATA_LOCKED' });
-    await running.log.close();
-    await running.store.close();
-    const survivor = await openSurvivor(root, systemClock);
-    const reader = new BackupReader();
-    for await (const piece of survivor.records) await reader.write(piece);
-    await survivor.close();
-    t.match(reader.finish(), { head: { cluster: 'new', node: 2 }, end: { pieces: 2, missing: 0 } });
-    t.strictSame(await names(), ['node-2']);
   },
 );
 

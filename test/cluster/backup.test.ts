@@ -208,6 +208,12 @@ t.test(
   },
 );
 
+t.test('backup: the directory of a running node is refused, even if that writes nothing', async (t) => {
+  cluster.signal(5, 'SIGSTOP');
+  await t.rejects(openSurvivor(cluster.dataPath(5), systemClock), { code: 'DATA_LOCKED' });
+  cluster.signal(5, 'SIGCONT');
+});
+
 t.test('backup: a restore beside a running cluster is refused', async (t) => {
   const flags = ['--config', cluster.configPath, '--data', join(cluster.root, 'else')];
   const args = readArguments(

@@ -6,9 +6,10 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { decryptBackup, encryptBackup } from '../../backup/envelope.ts';
 import { BackupReader, type BackupSink, type BackupSummary } from '../../backup/reader.ts';
+import type { BackupHead } from '../../backup/records.ts';
 import { Restorer } from '../../backup/restorer.ts';
 import { createSecret, findSecret, type SecretLocation } from '../../backup/secret.ts';
-import { openSurvivor } from '../../backup/survivor.ts';
+import { openSurvivor, type Survivor } from '../../backup/survivor.ts';
 import { type ClusterConfig, nodeConfig } from '../../base/config.ts';
 import { CodedError } from '../../base/errors.ts';
 import { adminCommand } from '../../base/package-files.ts';
@@ -52,6 +53,11 @@ export const backupFlags: readonly Flag[] = [
     value: 'DIR',
     help: 'backup: out of the directory of a node that does not run, when the majority is lost',
   },
+  {
+    name: 'scratch',
+    value: 'DIR',
+    help: 'backup --survivor: the place for its temporary copy (default: beside the directory)',
+  },
   { name: 'directory', value: 'DIR', help: 'backup: write a new file there, named after the time' },
   { name: 'keep', value: 'N', help: 'backup --directory: then remove all but the newest N' },
 ];
@@ -87,7 +93,7 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
   if (made)
     printNote(`Created ${place.path}. Keep a copy on another machine: the backup cannot be read without it.`);
   const done: BackupSummary[] = [];
-  const failure = await readRecords(args, target, async (pieces) => {
+  const { failure, logDamage } = await readRecords(args, target, async (pieces) => {
     const content = checked(measured(pieces, workBar('backup'), null), (summary) => done.push(summary));
     const file = encryptBackup(content, head, find);
     if (target === standard) await pipeline(Readable.from(file), process.stdout, { end: false });
@@ -102,22 +108,36 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
   }
   if (summary === undefined) throw new CodedError('INTERNAL', 'The backup has no end.');
   report(args, target, summary, target === standard ? printNote : console.log);
-  return summary.end.missing === 0 ? 0 : exitRejected;
+  if (args.text('survivor') !== undefined) printNote(survivorNote(summary.head, logDamage));
+  return summary.end.missing === 0 && logDamage === null ? 0 : exitRejected;
 }
 
-/** From a running cluster, or from the directory of a stopped node. Null: complete. */
+function survivorNote({ term, index }: BackupHead, logDamage: string | null): string {
+  const choice = `It ends in term ${term}. Of several survivors, use the highest term, then the highest index.`;
+  if (logDamage === null) return choice;
+  return `The log could not be used, so any changes after index ${index} are missing. ${logDamage}\n${choice}`;
+}
+
+interface Reading extends Pick<Survivor, 'logDamage'> {
+  readonly failure: Awaited<ReturnType<OperatorClient['read']>>;
+}
+
+/** From a running cluster, or from the directory of a stopped node. */
 async function readRecords(
   args: Arguments,
   target: string,
   receive: (pieces: AsyncIterable<Uint8Array>) => Promise<void>,
-): ReturnType<OperatorClient['read']> {
+): Promise<Reading> {
   const directory = args.text('survivor');
-  if (directory === undefined)
-    return (await operatorClient(args)).read('/admin/backup', receive, { canRestart: target !== standard });
-  const survivor = await openSurvivor(resolve(directory), systemClock);
+  if (directory === undefined) {
+    const client = await operatorClient(args);
+    const failure = await client.read('/admin/backup', receive, { canRestart: target !== standard });
+    return { failure, logDamage: null };
+  }
+  const survivor = await openSurvivor(resolve(directory), systemClock, args.text('scratch'));
   try {
     await receive(survivor.records);
-    return null;
+    return { failure: null, logDamage: survivor.logDamage };
   } finally {
     await survivor.close();
   }
@@ -246,14 +266,11 @@ function report(
     return;
   }
   const files = `${end.pieces} parts of files`;
-  const lost = end.missing === 0 ? '' : `, ${end.missing} more that no node had`;
+  const verdict =
+    end.missing === 0 ? '. It is whole.' : `, ${end.missing} more that no node had. The rest is whole.`;
   const name = file === standard ? 'The backup' : file;
   print(
-    `${name}: cluster ${cluster} at log index ${index}, ${made}; ${formatBytes(bytes)}, ${files}${lost}. It is whole.`,
-  );
-  if (args.text('survivor') === undefined) return;
-  printNote(
-    `The log ends in term ${term}. Of several survivors, use the highest term, then the highest index.`,
+    `${name}: cluster ${cluster} at log index ${index}, ${made}; ${formatBytes(bytes)}, ${files}${verdict}`,
   );
 }
 
