@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import argon2 from 'argon2';
 import { CodedError } from '../base/errors.ts';
+import { errorCodeOf } from '../base/system-error.ts';
 import { secretLine } from '../base/text-decoding.ts';
 import { createKeyFile, readKeyFile } from '../replication/transport/key-file.ts';
 import { type Argon2Cost, type EnvelopeHead, type FindSecret, SALT_BYTES } from './envelope.ts';
@@ -90,7 +91,9 @@ async function readPassphraseFile(path: string): Promise<Uint8Array> {
   try {
     return await readFile(path);
   } catch (error) {
-    throw new CodedError('USAGE', `the passphrase file ${path} cannot be read`, { cause: error });
+    throw new CodedError('USAGE', `the passphrase file ${path} cannot be read: ${errorCodeOf(error)}`, {
+      cause: error,
+    });
   }
 }
 

@@ -43,6 +43,7 @@ async function coded<Value>(path: string, work: Promise<Value>): Promise<Value> 
     const place = misplaced[errorCodeOf(error) ?? ''];
     const name = path === '.' ? 'The data directory' : path;
     if (place !== undefined) throw new CodedError('DATA_DAMAGED', `${name} ${place}`, { cause: error });
-    throw new CodedError('DISK_FAILED', `The disk failed: ${path}: ${text}`, { cause: error });
+    const what = errorCodeOf(error) === 'EACCES' ? 'This user has no access' : `The disk failed: ${path}`;
+    throw new CodedError('DISK_FAILED', `${what}: ${text}`, { cause: error });
   }
 }

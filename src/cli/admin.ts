@@ -9,6 +9,7 @@ import { installFlags } from './commands/install.ts';
 import { keyFlags } from './commands/keys.ts';
 import { commandList, commands } from './commands/table.ts';
 import { configFlag, type Program, runProgram } from './program/arguments.ts';
+import { watchStandardOutput } from './program/standard-output.ts';
 import { importFlags } from './transfer/import-start.ts';
 
 const program: Program = {
@@ -61,6 +62,7 @@ const program: Program = {
   ],
 };
 
+watchStandardOutput();
 await runProgram(program, async (args) => {
   const [name = '', ...rest] = args.operands;
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;

@@ -1,6 +1,6 @@
 /** Creates the files in `keys/`: the cluster's CA, a certificate for each node, and the key that clients may pin. */
 import { createPublicKey, randomBytes } from 'node:crypto';
-import { chmod, mkdir, open, readFile, rename, stat } from 'node:fs/promises';
+import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '../base/errors.ts';
 import { isLoopback } from '../base/loopback.ts';
@@ -61,8 +61,7 @@ export async function makeKeys(order: KeyOptions): Promise<MadeKeys> {
   const files = [...authority.files, ...(await serverFiles(order, authority.issuer, privateKey))];
   for (const node of order.nodes) files.push(...(await nodeFiles(order, authority.issuer, node)));
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  await chmod(directory, 0o700);
-  for (const file of files) await write(directory, file);
+  await writeAll(directory, files);
   return { directory, files: files.map(({ name }) => name), notAfterMs: nowMs + validDays * dayMs };
 }
 
@@ -192,10 +191,24 @@ async function readText(directory: string, name: string): Promise<string> {
   }
 }
 
-/** Writes the file atomically, with its final permissions from the start. */
-async function write(directory: string, { name, text, mode }: File): Promise<void> {
-  const temporary = join(directory, `.${name}.${randomBytes(4).toString('hex')}`);
-  const file = await open(temporary, 'wx', mode);
+/** Replaces nothing until all are written: a full disk must not leave a new key beside an old certificate. */
+async function writeAll(directory: string, files: readonly File[]): Promise<void> {
+  const suffix = randomBytes(4).toString('hex');
+  const temporary = ({ name }: File): string => join(directory, `.${name}.${suffix}`);
+  try {
+    for (const file of files) await write(temporary(file), file);
+  } catch (cause) {
+    await Promise.allSettled(files.map((file) => rm(temporary(file), { force: true })));
+    const text = `${directory} cannot be written: ${errorCodeOf(cause)}. No key or certificate was changed.`;
+    throw new CodedError('DISK_FAILED', text, { cause });
+  }
+  for (const file of files) await rename(temporary(file), join(directory, file.name));
+  await syncParent(join(directory, keyFiles.certificate));
+}
+
+/** With its final permissions from the start. */
+async function write(path: string, { text, mode }: File): Promise<void> {
+  const file = await open(path, 'wx', mode);
   try {
     await file.writeFile(text);
     await file.chmod(mode);
@@ -203,6 +216,4 @@ async function write(directory: string, { name, text, mode }: File): Promise<voi
   } finally {
     await file.close();
   }
-  await rename(temporary, join(directory, name));
-  await syncParent(temporary);
 }

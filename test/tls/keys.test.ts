@@ -122,3 +122,10 @@ t.test('keys: a certificate identifies a node only by exactly one URI of this cl
     t.equal(namedNode(names, 'conclave'), null, names ?? 'no names');
   }
 });
+
+t.test('keys: an existing directory keeps its permissions, since it may be /tmp', async (t) => {
+  const keys = await testKeys(t);
+  await chmod(keys.directory, 0o755);
+  await keys.make({ mode: 'renew' });
+  t.equal((await stat(keys.directory)).mode & 0o777, 0o755);
+});

@@ -99,7 +99,8 @@ export class OperatorClient {
           kind: 'unreachable',
           text: `${answer.text}. The output is incomplete: run the command again.`,
         };
-      refusal = answer;
+      // A read that broke off has changed nothing.
+      refusal = answer.kind === 'unknown' ? { kind: 'unreachable', text: answer.text } : answer;
     }
     return refusal ?? this.#unreachable();
   }

@@ -2,8 +2,6 @@ import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { decryptBackup, encryptBackup } from '../../backup/envelope.ts';
 import { BackupReader, type BackupSink, type BackupSummary } from '../../backup/reader.ts';
 import type { BackupHead } from '../../backup/records.ts';
@@ -14,6 +12,7 @@ import { type ClusterConfig, nodeConfig } from '../../base/config.ts';
 import { CodedError } from '../../base/errors.ts';
 import { adminCommand } from '../../base/package-files.ts';
 import { systemClock } from '../../base/system-clock.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 import { formatBytes } from '../../protocol/file-text.ts';
 import { runningNode } from '../cluster/node-status.ts';
 import { readConfig } from '../cluster/nodes.ts';
@@ -23,6 +22,7 @@ import { type Arguments, type Flag, refuseOperands } from '../program/arguments.
 import { installedService } from '../program/installed-service.ts';
 import { exitRejected } from '../program/outcome-codes.ts';
 import { findConfig, findPlace } from '../program/places.ts';
+import { writeStandardOutput } from '../program/standard-output.ts';
 import { measured, workBar } from '../program/work-bar.ts';
 import { writeWhole } from '../program/write-whole.ts';
 import { backupName, removeOldBackups, requireDirectory } from './backup-rotation.ts';
@@ -96,16 +96,12 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
   const { failure, logDamage } = await readRecords(args, target, async (pieces) => {
     const content = checked(measured(pieces, workBar('backup'), null), (summary) => done.push(summary));
     const file = encryptBackup(content, head, find);
-    if (target === standard) await pipeline(Readable.from(file), process.stdout, { end: false });
+    if (target === standard) await writeStandardOutput(file);
     else await writeWhole(target, file);
   });
   // Earlier entries come from nodes that broke off.
   const summary = done.at(-1);
-  if (failure !== null) {
-    // A backup that broke off changed nothing, and its file was removed.
-    const { text } = failure;
-    return printFailure(failure.kind === 'unknown' ? { kind: 'unreachable', text } : failure, args);
-  }
+  if (failure !== null) return printFailure(failure, args);
   if (summary === undefined) throw new CodedError('INTERNAL', 'The backup has no end.');
   report(args, target, summary, target === standard ? printNote : console.log);
   if (args.text('survivor') !== undefined) printNote(survivorNote(summary.head, logDamage));
@@ -232,7 +228,7 @@ async function readBackup(
 async function source(file: string): Promise<{ bytes: AsyncIterable<Uint8Array>; total: number | null }> {
   if (file === standard) return { bytes: process.stdin, total: null };
   const found = await stat(file).catch((error: unknown) => {
-    throw new CodedError('USAGE', `${file} cannot be read`, { cause: error });
+    throw new CodedError('USAGE', `${file} cannot be read: ${errorCodeOf(error)}`, { cause: error });
   });
   // A named pipe can be read only once.
   if (!found.isFile()) throw new CodedError('USAGE', `${file} is not a regular file; - reads standard input`);

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { CodedError } from '../../base/errors.ts';
 import { adminCommand } from '../../base/package-files.ts';
 import { systemClock } from '../../base/system-clock.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 import { askStatus, statusQueryOf } from '../cluster/node-status.ts';
 import { type Bundle, clusterKeyName, environmentName, openBundle } from '../install/bundle.ts';
 import { type Changes, run, succeeds } from '../install/changes.ts';
@@ -39,7 +40,7 @@ export async function install(args: Arguments, operands: readonly string[]): Pro
     );
   refuseOperands(rest);
   const archive = await readFile(path).catch((error: unknown) => {
-    throw new CodedError('USAGE', `${path} cannot be read`, { cause: error });
+    throw new CodedError('USAGE', `${path} cannot be read: ${errorCodeOf(error)}`, { cause: error });
   });
   const bundle = openBundle(archive, path);
   const backupTo = args.text('backup-to') ?? null;

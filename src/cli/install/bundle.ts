@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, normalize, relative, resolve } from 'node:path';
 import { type ClusterConfig, type NodeConfig, nodeConfig, parseConfig } from '../../base/config.ts';
 import { CodedError } from '../../base/errors.ts';
+import { errorCodeOf } from '../../base/system-error.ts';
 import { decodeText } from '../../base/text-decoding.ts';
 import { keyDirectory, keyFiles, peerPaths, serverPaths } from '../../tls/key-directory.ts';
 import { configName } from '../program/places.ts';
@@ -35,7 +36,7 @@ export async function packBundle(configPath: string, node: number, nowMs: number
   for (const name of secretNames(config, node)) {
     const path = join(dirname(configPath), name);
     const content = await readFile(path).catch((error: unknown) => {
-      throw new CodedError('USAGE', `${path} cannot be read`, { cause: error });
+      throw new CodedError('USAGE', `${path} cannot be read: ${errorCodeOf(error)}`, { cause: error });
     });
     files.push({ name, content });
   }

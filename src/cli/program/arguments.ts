@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { CodedError } from '../../base/errors.ts';
 import { exitCodeFor } from '../../base/exit-codes.ts';
 import { packageFile } from '../../base/package-files.ts';
+import { isFileError } from '../../base/system-error.ts';
 
 export interface Flag {
   /** Without dashes. Flags with a value can also be set by `CONCLAVE_` and the name in capitals. */
@@ -125,8 +126,8 @@ export function versionText(): string {
 }
 
 /**
- * Prints coded errors as one line and sets their exit code. Other errors are bugs and keep their stack. Does not call `process.exit`, so
- * that all output is written.
+ * Prints coded errors and those of files as one line, and sets their exit code. Others are bugs and keep their stack. Does not call
+ * `process.exit`, so that all output is written.
  */
 export async function runProgram(
   program: Program,
@@ -136,7 +137,8 @@ export async function runProgram(
     const args = readArguments(program, process.argv.slice(2), process.env);
     if (typeof args === 'string') console.log(args);
     else process.exitCode = await main(args);
-  } catch (error) {
+  } catch (cause) {
+    const error = isFileError(cause) ? new CodedError('DISK_FAILED', cause.message) : cause;
     if (!(error instanceof CodedError)) throw error;
     const hint = error.code === 'USAGE' ? ' (see --help)' : '';
     console.error(`${error.message}${hint}`);

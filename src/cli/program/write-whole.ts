@@ -2,20 +2,7 @@ import { open, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
 import { syncParent } from '../../base/sync-parent.ts';
-import { errorCodeOf } from '../../base/system-error.ts';
-
-const localErrors: ReadonlySet<string> = new Set([
-  'EACCES',
-  'EDQUOT',
-  'EFBIG',
-  'EIO',
-  'EISDIR',
-  'ENOENT',
-  'ENOSPC',
-  'ENOTDIR',
-  'EPERM',
-  'EROFS',
-]);
+import { errorCodeOf, isFileError } from '../../base/system-error.ts';
 
 /** Readable by the owner only. The file gets its name after an fsync. */
 export async function writeWhole(
@@ -24,9 +11,9 @@ export async function writeWhole(
 ): Promise<void> {
   if (await isDevice(file)) throw new CodedError('USAGE', `${file} is a device or pipe: name a file`);
   const part = `${file}.part`;
-  // An existing file would keep its mode, or may be a link.
-  await rm(part, { force: true });
   try {
+    // An existing file would keep its mode, or may be a link.
+    await rm(part, { force: true });
     // A stream would open it later, perhaps after an early failure has removed it.
     const handle = await open(part, 'wx', 0o600);
     try {
@@ -38,11 +25,11 @@ export async function writeWhole(
     await rename(part, file);
     await syncParent(file);
   } catch (error) {
-    await rm(part, { force: true });
-    const code = errorCodeOf(error) ?? '';
+    // The first error is the cause.
+    await rm(part, { force: true }).catch(() => undefined);
     // Reported as an error of this disk: asking another node does not help.
-    if (localErrors.has(code))
-      throw new CodedError('USAGE', `${file} cannot be written: ${code}`, { cause: error });
+    if (isFileError(error))
+      throw new CodedError('USAGE', `${file} cannot be written: ${errorCodeOf(error)}`, { cause: error });
     throw error;
   }
 }

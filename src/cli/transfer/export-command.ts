@@ -1,9 +1,8 @@
-import { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { encodeJsonLines } from '../../base/json-lines.ts';
 import { decodeStream } from '../../base/text-decoding.ts';
 import { operatorClient, printFailure } from '../cluster/operator-command.ts';
 import { type Arguments, refuseOperands } from '../program/arguments.ts';
+import { writeStandardOutput } from '../program/standard-output.ts';
 import { measured, workBar } from '../program/work-bar.ts';
 import { writeWhole } from '../program/write-whole.ts';
 import { exportLines } from './export-lines.ts';
@@ -30,7 +29,7 @@ export async function exportChat(args: Arguments, operands: readonly string[]): 
     const text = args.has('json-database') ? databaseText(lines, printNote) : encodeJsonLines(lines);
     // The export contains password hashes.
     if (file !== undefined) await writeWhole(file, text);
-    else await pipeline(Readable.from(text, { objectMode: false }), process.stdout, { end: false });
+    else await writeStandardOutput(text);
   };
   const path = `/admin/export?files=${withFiles ? 'yes' : 'no'}`;
   const failure = await client.read(path, write, { canRestart: file !== undefined });
