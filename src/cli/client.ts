@@ -12,6 +12,7 @@ import { type FileTransferOptions, FileTransfers, openWithDesktop } from './dial
 import { findStyle, menuFlags, type Style, styleFlag, styles } from './dialogues/styles.ts';
 import { type Arguments, configFlag, type Program, runProgram, versionText } from './program/arguments.ts';
 import { progressBars, progressPrinter } from './program/progress.ts';
+import { watchStandardOutput } from './program/standard-output.ts';
 import { FailoverNotices } from './terminal/failover-notices.ts';
 import { MessageStatus } from './terminal/message-status.ts';
 import { runPipeMode } from './terminal/pipe-mode.ts';
@@ -153,6 +154,7 @@ async function refreshStatus(client: Client, messageStatus: MessageStatus): Prom
 
 async function runFromPipe(settings: Settings): Promise<number> {
   const timeoutMs = settings.timeoutMs ?? pipeTimeoutS * 1_000;
+  watchStandardOutput();
   const output = new PipeOutput();
   const show: Show = (lines, kind) => {
     if (kind !== 'notice') return output.show(lines);
@@ -164,17 +166,19 @@ async function runFromPipe(settings: Settings): Promise<number> {
   const tell = (text: string): void => console.error(text);
   const onProgress = progressPrinter(systemClock, () => pipeColumns, tell);
   const files = createFileTransfers(settings, { client, show, onProgress });
-  const afterLogin = (): Promise<void> => Promise.race([client.caughtUp(), sleep(pendingMs)]);
-  const port = new ClientPort({ client, show, files, afterLogin });
+  const afterLogin = (): Promise<void> => Promise.race([client.caughtUp(), sleep(pendingMs), output.gone]);
+  const isOutputGone = (): boolean => output.isGone;
+  const port = new ClientPort({ client, show, files, afterLogin, isOutputGone });
   const code = await runPipeMode({
     input: output.input(),
     dialogue: settings.style.open(port, settings.nodes.config, false),
     show: (lines) => output.show(lines),
-    isOutputGone: () => output.isGone,
+    isOutputGone,
   });
   await Promise.race([files.idle(), sleep(timeoutMs)]);
   await port.leave(() => sleep(logoutMs));
   process.stdin.destroy();
+  if (output.failure !== null) throw output.failure;
   return code;
 }
 

@@ -180,3 +180,12 @@ t.test(
     t.match(wrong, { code: 64, stdout: '', stderr: /^[^\n]+pipe, slash, words[^\n]+\n$/ });
   },
 );
+
+t.test('client program: a message that could not be written comes again', async (t) => {
+  await client('1|hal|pw\n1|ida|pw\n2|hal|pw\nd|ida|first\nd|ida|second\n');
+  const closed = new Program('client', connect);
+  closed.child.stdout.destroy();
+  closed.child.stdin.write('2|ida|pw\n');
+  t.match(await closed.ended, { code: 0 });
+  t.match((await client('2|ida|pw\n')).stdout, /first\n.*second\n/s);
+});

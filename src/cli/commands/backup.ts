@@ -96,8 +96,8 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
   const { failure, logDamage } = await readRecords(args, target, async (pieces) => {
     const content = checked(measured(pieces, workBar('backup'), null), (summary) => done.push(summary));
     const file = encryptBackup(content, head, find);
-    if (target === standard) await writeStandardOutput(file);
-    else await writeWhole(target, file);
+    if (target !== standard) await writeWhole(target, file);
+    else for await (const piece of file) await writeStandardOutput(piece);
   });
   // Earlier entries come from nodes that broke off.
   const summary = done.at(-1);

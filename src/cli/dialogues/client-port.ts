@@ -19,6 +19,8 @@ export interface ClientPortOptions {
   readonly onMessage?: (message: MessageEntry) => void;
   /** Resolves when the line after a login may run. */
   readonly afterLogin?: () => Promise<void>;
+  /** Whether `show` loses its lines. The program is then about to end. */
+  readonly isOutputGone?: () => boolean;
   /** Called before a request is sent. */
   readonly onRequest?: (request: ClientRequest) => void;
   readonly onReply?: (request: ClientRequest, reply: Reply) => void;
@@ -26,6 +28,9 @@ export interface ClientPortOptions {
 
 /** Further conversations are not marked as read. */
 const maxOnScreen = 1_000;
+
+/** A message is acknowledged when the promise of its handler is fulfilled. */
+const unacknowledged = new Promise<void>(() => undefined);
 
 type Format = (reply: Reply) => readonly string[];
 
@@ -168,7 +173,7 @@ export class ClientPort implements DialectPort {
     message: MessageEntry,
     format: (message: MessageEntry) => readonly string[],
   ): void | Promise<void> {
-    const { client, show, onMessage, files } = this.#options;
+    const { client, show, onMessage, files, isOutputGone } = this.#options;
     // Own messages from other devices are not shown, except those of the user's webhooks in groups.
     const isHook = message.via !== undefined && message.to.startsWith('#');
     if (message.from === client.user && message.to !== client.user && !isHook) return undefined;
@@ -178,7 +183,7 @@ export class ClientPort implements DialectPort {
       if (lines.length > 0) this.noteShown(message);
       onMessage?.(message);
       files.received(message);
-      return shown;
+      return shown?.then(() => (isOutputGone?.() ? unacknowledged : undefined));
     };
     return this.#loginReply === null ? present() : this.#loginReply.then(present);
   }

@@ -1,29 +1,30 @@
 /** Standard output that may be slow or closed early, as by `head`. */
+import type { CodedError } from '../../base/errors.ts';
+import { isReaderGone, writeStandardOutput } from '../program/standard-output.ts';
 
 export class PipeOutput {
-  #gone = false;
-  readonly #leaving: Promise<void>;
-
-  constructor() {
-    this.#leaving = new Promise((resolve) => {
-      process.stdout.on('error', () => {
-        this.#gone = true;
-        process.stdin.destroy();
-        resolve();
-      });
-    });
-  }
+  #error: CodedError | null = null;
+  #onGone = (): void => undefined;
+  readonly gone = new Promise<void>((resolve) => {
+    this.#onGone = resolve;
+  });
 
   get isGone(): boolean {
-    return this.#gone;
+    return this.#error !== null;
+  }
+
+  /** Null if everything was written, or the reader has left. */
+  get failure(): CodedError | null {
+    return isReaderGone(this.#error?.cause) ? null : this.#error;
   }
 
   async show(lines: readonly string[]): Promise<void> {
-    if (this.#gone || process.stdout.write(lines.map((line) => `${line}\n`).join(''))) return;
-    const drained = new Promise<void>((resolve) => {
-      process.stdout.once('drain', resolve);
+    if (this.isGone) return;
+    await writeStandardOutput(lines.map((line) => `${line}\n`).join('')).catch((error: CodedError) => {
+      this.#error ??= error;
+      process.stdin.destroy();
+      this.#onGone();
     });
-    await Promise.race([drained, this.#leaving]);
   }
 
   /** Ends when nobody reads the output any more. */
@@ -31,7 +32,7 @@ export class PipeOutput {
     try {
       for await (const chunk of process.stdin) yield chunk;
     } catch (error) {
-      if (!this.#gone) throw error;
+      if (!this.isGone) throw error;
     }
   }
 }

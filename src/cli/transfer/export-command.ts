@@ -29,7 +29,7 @@ export async function exportChat(args: Arguments, operands: readonly string[]): 
     const text = args.has('json-database') ? databaseText(lines, printNote) : encodeJsonLines(lines);
     // The export contains password hashes.
     if (file !== undefined) await writeWhole(file, text);
-    else await writeStandardOutput(text);
+    else for await (const piece of text) await writeStandardOutput(piece);
   };
   const path = `/admin/export?files=${withFiles ? 'yes' : 'no'}`;
   const failure = await client.read(path, write, { canRestart: file !== undefined });
