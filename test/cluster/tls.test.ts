@@ -1,5 +1,6 @@
 /** The production profile with TLS on every port: clients on each kind of port, a killed leader, and renewed certificates. */
-import { spawn } from 'node:child_process';
+
+import { execFileSync, spawn } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
@@ -11,6 +12,7 @@ import { checkout, programArguments } from '../harness/built-programs.ts';
 import { LineClient } from '../harness/line-client.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 import { until } from '../harness/until.ts';
+import { runAdmin } from './support/admin.ts';
 import { fileTimeoutMs } from './support/file-timeout.ts';
 
 const password = 'correct horse battery';
@@ -149,4 +151,55 @@ t.test('production: nodes load renewed certificates on SIGHUP, without a restart
   await cluster.converged();
   for (const { id } of cluster.nodes)
     t.same((await cluster.status(id))?.alarms, [], `node ${id} has no alarm`);
+});
+
+/** Runs the commands of a section of the manual, and pauses after each step. */
+async function* followManual(heading: string): AsyncGenerator<number> {
+  const manual = await readFile(join(checkout, 'docs', 'certificates.md'), 'utf8');
+  const section = manual.split('\n### ').find((text) => text.startsWith(`${heading}\n`)) ?? '';
+  for (const [, step, line = ''] of section.matchAll(/^(\d)\. `(.+)`$/gm)) {
+    const words = [
+      '-c',
+      line.replaceAll('conclave', '"$@"'),
+      'sh',
+      process.execPath,
+      ...programArguments('admin'),
+    ];
+    execFileSync('sh', words, { cwd: cluster.root });
+    yield Number(step);
+  }
+}
+
+async function reloadAll(): Promise<void> {
+  for (const { id } of cluster.nodes) {
+    const latest = () =>
+      cluster.process(id).output.findLast((line) => line.includes('certificates reloaded'));
+    const before = latest();
+    cluster.signal(id, 'SIGHUP');
+    await until(`node ${id} has reloaded`, 30_000, () => latest() !== before);
+  }
+}
+
+t.test('production: the manual replaces the CA, and locks nobody out', async (t) => {
+  const old = await readFile(keyPath('ca.pem'), 'utf8');
+  for await (const step of followManual('The CA')) {
+    if (step === 2) {
+      // Node 3 has its new certificate before the others.
+      await cluster.end(3, 'SIGTERM');
+      await cluster.restart(3);
+    }
+    await reloadAll();
+    t.match(await runAdmin(cluster, 'users'), { code: 0, text: /^ann /m }, `after step ${step}`);
+  }
+  await t.rejects(LineClient.openSecure(cluster.node(1).chatPort, { kind: 'authorities', ca: old }));
+});
+
+t.test('production: the manual replaces the pinned key, and locks nobody out', async (t) => {
+  for await (const step of followManual('The pinned key')) {
+    await reloadAll();
+    const pinning = await runAdmin(cluster, 'users', '--trust', join(cluster.root, 'both.pem'));
+    t.match(pinning, { code: 0 }, `after step ${step}`);
+  }
+  t.match(await runAdmin(cluster, 'users'), { code: 0 }, 'with the CA');
+  await t.rejects(LineClient.openSecure(cluster.node(1).chatPort, trust));
 });
