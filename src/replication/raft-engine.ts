@@ -111,7 +111,7 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
   propose(command: Uint8Array, format = 1, source: ProposalSource = null): Promise<Outcome<Result>> {
     // The format never decreases: the leader that appends the command has reached it, too.
     const isTooNew = format > (this.#replica?.directory.format ?? 1);
-    if (isTooNew || this.parts.stall.isStalled) {
+    if (isTooNew || this.parts.stall.isStalled || this.parts.membership.admission.isOutnumbered) {
       return Promise.resolve({ kind: 'refused', code: 'UNAVAILABLE' });
     }
     // While a proposal waits, the node is active, and the messages about it keep it so.

@@ -320,6 +320,9 @@ t.test('status: the table shows every node, and the exit code whether the cluste
     1,
   );
   t.equal(assess([answer(1, leader), gone]).verdict, 'no-majority');
+  const twoLeaders = (alarms: string[]) => [1, 2].map((id) => answer(id, { ...leader, id, alarms }));
+  t.equal(assess(twoLeaders([])).verdict, 'healthy');
+  t.equal(assess(twoLeaders(['cluster: node 3 has the data directory of another cluster'])).verdict, 'split');
   t.equal(assess([answer(1, leader), answer(443, leader)]).reachableVoters, 1, 'one node at two addresses');
   t.equal(exitCodes[assess([gone]).verdict], 2);
 });

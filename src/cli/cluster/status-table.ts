@@ -57,7 +57,7 @@ export interface Report {
   readonly term: number | null;
   readonly voters: number;
   readonly reachableVoters: number;
-  readonly verdict: 'healthy' | 'no-leader' | 'no-majority' | 'unreachable';
+  readonly verdict: 'healthy' | 'no-leader' | 'no-majority' | 'split' | 'unreachable';
   readonly nodes: readonly Row[];
 }
 
@@ -78,21 +78,26 @@ export function assess(answers: readonly Answer[]): Report {
     term: leader?.term ?? null,
     voters: voters.size + replacedVoters,
     reachableVoters,
-    verdict: verdictOf(statuses.length, leader !== null, reachableVoters * 2 > voters.size + replacedVoters),
+    verdict: verdictOf(statuses, reachableVoters * 2 > voters.size + replacedVoters),
     nodes: answers.map((answer) => rowOf(answer, leader)),
   };
 }
 
-function verdictOf(reachable: number, hasLeader: boolean, hasMajority: boolean): Report['verdict'] {
-  if (reachable === 0) return 'unreachable';
+function verdictOf(statuses: readonly NodeStatus[], hasMajority: boolean): Report['verdict'] {
+  if (statuses.length === 0) return 'unreachable';
+  const leaders = statuses.filter(({ role }) => role === 'leader');
+  // Two leaders alone prove nothing: one may just have been replaced.
+  const rivals = leaders.filter(({ alarms }) => alarms.some((alarm) => alarm.startsWith('cluster: ')));
+  if (new Set(rivals.map(({ id }) => id)).size > 1) return 'split';
   if (!hasMajority) return 'no-majority';
-  return hasLeader ? 'healthy' : 'no-leader';
+  return leaders.length > 0 ? 'healthy' : 'no-leader';
 }
 
 export const exitCodes: Readonly<Record<Report['verdict'], number>> = {
   healthy: 0,
   'no-leader': 1,
   'no-majority': 1,
+  split: 1,
   unreachable: 2,
 };
 
@@ -118,6 +123,7 @@ const sentences: Readonly<Record<Report['verdict'], (report: Report) => string>>
   'no-leader': () => 'No leader.',
   'no-majority': ({ reachableVoters, voters }) =>
     `No majority: ${reachableVoters} of ${voters} voters can be reached.`,
+  split: () => 'These nodes form several clusters, each with its own leader: see docs/failures.md.',
   unreachable: () => 'No node can be reached.',
 };
 

@@ -179,7 +179,7 @@ export async function restore(args: Arguments, operands: readonly string[]): Pro
     const joining =
       others.length === 0
         ? ''
-        : ` Nodes ${others.join(', ')} join it with empty directories, and vote once they have copied everything: ${adminCommand('members')}.`;
+        : ` Nodes ${others.join(', ')} need no restore: they join it with empty directories, and vote once they have copied everything: ${adminCommand('members')}.`;
     console.log(
       `Restored into ${root}. Start the nodes: node ${node} begins a new cluster with it.${joining}`,
     );

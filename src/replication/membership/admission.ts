@@ -30,6 +30,9 @@ export interface AdmissionOptions {
   readonly newestFormat: number;
 }
 
+const outnumberedAlarm =
+  'cluster: writes are refused, since most nodes belong to other clusters. Restore a backup on one node only';
+
 /** Exchanges status with each peer, and decides whether this node founds a cluster, joins one as a founder, or follows one. */
 export class Admission {
   readonly #options: AdmissionOptions;
@@ -110,8 +113,20 @@ export class Admission {
     return member === null || this.#isForeign(node) || this.isRemoved(member) ? null : member;
   }
 
+  /**
+   * Most of the intended nodes are still expected, and belong to other clusters. A backup that is restored on every node leads to this: each
+   * is a cluster of one, and would confirm messages that the others never get.
+   */
+  get isOutnumbered(): boolean {
+    const { members, expected } = this.#options.directory() ?? noMembers;
+    if (expected.length <= members.length) return false;
+    const foreign = expected.filter(({ id }) => this.#isForeign(id));
+    return 2 * foreign.length > members.length + expected.length;
+  }
+
   alarms(): readonly string[] {
-    return [...this.#foreignAlarms(), ...this.addresses.alarms()];
+    const outnumbered = this.isOutnumbered ? [outnumberedAlarm] : [];
+    return [...this.#foreignAlarms(), ...outnumbered, ...this.addresses.alarms()];
   }
 
   /** A foreign node is ignored, since only an operator can tell which data directory is in the wrong place. */

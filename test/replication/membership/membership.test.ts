@@ -398,3 +398,40 @@ t.test(
     await other.stopAll();
   },
 );
+
+t.test('membership: nodes that were each restored refuse writes until only one is left', async (t) => {
+  const cluster = new TestCluster(3);
+  for (const id of cluster.ids) {
+    cluster.files.set(id, [id]);
+    const { engine } = await cluster.start(id);
+    await cluster.until('a cluster of one', () => cluster.leader !== null);
+    for (const node of cluster.ids.filter((other) => other !== id)) {
+      const place = {
+        host: '127.0.0.1',
+        peerPort: 7_100 + node,
+        chatPort: 7_200 + node,
+        httpPort: 7_300 + node,
+      };
+      await cluster.finish(engine.changeMembers({ kind: 'add', node, place, promote: true }));
+    }
+    t.match(await cluster.propose(id, 'alone'), { kind: 'applied' }, 'the others may come later');
+    await cluster.stop(id);
+  }
+  cluster.files.clear();
+  for (const id of cluster.ids) await cluster.start(id);
+  await cluster.clock.advance(2_000);
+  for (const { id, engine } of cluster.nodes) {
+    t.match(engine.status(), { role: 'leader', alarms: { 2: /writes are refused/ } });
+    t.strictSame(await cluster.propose(id, 'split'), { kind: 'refused', code: 'UNAVAILABLE' });
+  }
+  await cluster.stop(2);
+  cluster.wipe(2);
+  await cluster.stop(3);
+  await cluster.start(2);
+  await cluster.until('node 2 votes', () => cluster.node(2).engine.status().role === 'follower');
+  await cluster.start(3);
+  await cluster.clock.advance(2_000);
+  t.match(await cluster.propose(1, 'ours'), { kind: 'applied' });
+  t.match(await cluster.propose(3, 'theirs'), { kind: 'refused' });
+  await cluster.stopAll();
+});
