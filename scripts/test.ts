@@ -28,13 +28,14 @@ const ownProcess = /^(base\/v8-settings|gateway\/connections\/tls-writes|store\/
 const online = /^(package|ops)\//;
 const offlineEnv = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 /**
- * Optimizing later and collecting garbage less often save CPU time in short processes. Only
+ * Optimizing later, inlining less and collecting garbage less often save CPU time in short processes. Only
  * Node.js 20 has the first flag. Programs that tests start get none of them.
  */
 const flags = [
   ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=400000'] : []),
   '--initial-old-space-size=256',
   '--liftoff-only',
+  '--max-inlined-bytecode-size-cumulative=300',
   '--min-semi-space-size=16',
   '--no-flush-bytecode',
   '--single-threaded-gc',
