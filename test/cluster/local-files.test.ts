@@ -49,3 +49,13 @@ t.test('local files: keys are replaced all together or not at all', { skip }, as
   });
   t.strictSame(content(), before);
 });
+
+t.test('local files: no key is overwritten', async (t) => {
+  for (const [command, name] of [
+    ['backup', 'backup.key'],
+    ['export', 'cluster.key'],
+  ] as const) {
+    t.match(admin(`${command} ./${name}`), { status: 64, stderr: /is not overwritten/ });
+    t.match(readFileSync(join(cluster.root, name), 'utf8'), /^[0-9a-f]{64}\n$/);
+  }
+});
