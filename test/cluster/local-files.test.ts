@@ -17,11 +17,11 @@ const skip = !canLimit && 'needs Linux and prlimit (Debian package util-linux)';
 function admin(line: string, fileBytes?: number) {
   const limit = fileBytes === undefined ? [] : ['prlimit', `--fsize=${fileBytes}`];
   const command = [...limit, process.execPath, ...programArguments('admin')];
-  const { status, stderr } = spawnSync('sh', ['-c', `"$@" ${line}`, 'sh', ...command], {
+  const { status, stdout, stderr } = spawnSync('sh', ['-c', `"$@" ${line}`, 'sh', ...command], {
     cwd: cluster.root,
     encoding: 'utf8',
   });
-  return { status, stderr };
+  return { status, stdout, stderr };
 }
 
 t.test('local files: a path that cannot exist', async (t) => {
@@ -30,8 +30,15 @@ t.test('local files: a path that cannot exist', async (t) => {
   t.match(admin('keys --out file/x'), { status: 74, stderr: /^ENOTDIR: .*file\/x'\n$/ });
 });
 
-t.test('local files: a standard output that loses its last byte, or everything', { skip }, async (t) => {
+t.test('local files: export writes to the standard output for the name -, as without a name', async (t) => {
   t.equal(admin('export >whole').status, 0);
+  const whole = readFileSync(join(cluster.root, 'whole'), 'utf8');
+  t.match(whole, /\{"kind":"end"\}\n$/);
+  t.strictSame(admin('export -'), { status: 0, stdout: whole, stderr: '' });
+  t.notOk(existsSync(join(cluster.root, '-')));
+});
+
+t.test('local files: a standard output that loses its last byte, or everything', { skip }, async (t) => {
   const { size } = statSync(join(cluster.root, 'whole'));
   const failed = { status: 74, stderr: /^The standard output cannot be written: E(FBIG|NOSPC)\n$/ };
   t.match(admin('export >cut', size - 1), failed);
