@@ -83,11 +83,9 @@ async function openCopy(options: DataDirectoryOptions): Promise<OpenCopy> {
   try {
     return { ...(await openDataDirectory(options)), logDamage: null };
   } catch (error) {
-    const cause = error instanceof CodedError ? error.cause : null;
-    if (!(cause instanceof CodedError) || cause.code !== 'DATA_DAMAGED') throw error;
-    if (cause instanceof LogDamage && cause.kind === 'version') throw error;
     // The cause lacks the advice to replace the node.
-    if (!(cause instanceof LogDamage)) throw cause;
+    const cause = error instanceof CodedError && error.cause instanceof CodedError ? error.cause : error;
+    if (!(cause instanceof LogDamage) || cause.kind === 'version') throw cause;
     await options.disk.remove(LOG_DIRECTORY);
     return { ...(await openDataDirectory(options)), logDamage: cause.message };
   }
