@@ -78,12 +78,12 @@ interface OpenCopy extends DataDirectory {
   readonly logDamage: string | null;
 }
 
-/** Without the log if that is damaged. A node would refuse it and copy from the others, but here there are none. */
+/** Drops a damaged log from the copy, so that the state can still be saved. */
 async function openCopy(options: DataDirectoryOptions): Promise<OpenCopy> {
   try {
     return { ...(await openDataDirectory(options)), logDamage: null };
   } catch (error) {
-    // The cause lacks the advice to replace the node.
+    // Unwraps the error: its advice to replace the node does not apply without a majority.
     const cause = error instanceof CodedError && error.cause instanceof CodedError ? error.cause : error;
     if (!(cause instanceof LogDamage) || cause.kind === 'version') throw cause;
     await options.disk.remove(LOG_DIRECTORY);

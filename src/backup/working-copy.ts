@@ -37,7 +37,10 @@ const copyOptions = {
   filter: (path: string) => !path.endsWith('/LOCK'),
 };
 
-/** Node.js cannot lock a file, so an empty database does it, whose own lock file is a link. Null if the file is missing or read-only. */
+/**
+ * Node.js cannot lock a file, so this opens an empty database whose LOCK is a link to `file`. Unlike `checkUnlocked`, it does not open the
+ * node's state. Null if the file is missing or read-only.
+ */
 async function takeLock(file: string, directory: string): Promise<Database | null> {
   try {
     await access(file, constants.W_OK);

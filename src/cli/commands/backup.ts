@@ -22,7 +22,7 @@ import { type Arguments, type Flag, refuseOperands } from '../program/arguments.
 import { installedService } from '../program/installed-service.ts';
 import { exitRejected } from '../program/outcome-codes.ts';
 import { findConfig, findPlace } from '../program/places.ts';
-import { refusePreciousFile } from '../program/precious-files.ts';
+import { refuseProtectedFile } from '../program/protected-files.ts';
 import { writeStandardOutput } from '../program/standard-output.ts';
 import { measured, workBar } from '../program/work-bar.ts';
 import { writeWhole } from '../program/write-whole.ts';
@@ -93,7 +93,7 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
   const { head, find, made } = await createSecret(place);
   if (made)
     printNote(`Created ${place.path}. Keep a copy on another machine: the backup cannot be read without it.`);
-  await refusePreciousFile(args, target);
+  await refuseProtectedFile(args, target);
   const done: BackupSummary[] = [];
   const { failure, logDamage } = await readRecords(args, target, async (pieces) => {
     const content = checked(measured(pieces, workBar('backup'), null), (summary) => done.push(summary));

@@ -17,7 +17,7 @@ export function watchStandardOutput(): void {
   });
 }
 
-/** A reader that has had enough, such as `head`. */
+/** Whether the reader has closed the pipe, as `head` does. */
 export function isReaderGone(error: unknown): boolean {
   return ['EPIPE', 'ECONNRESET'].includes(errorCodeOf(error) ?? '');
 }

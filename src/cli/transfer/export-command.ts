@@ -2,7 +2,7 @@ import { encodeJsonLines } from '../../base/json-lines.ts';
 import { decodeStream } from '../../base/text-decoding.ts';
 import { operatorClient, printFailure } from '../cluster/operator-command.ts';
 import { type Arguments, refuseOperands } from '../program/arguments.ts';
-import { refusePreciousFile } from '../program/precious-files.ts';
+import { refuseProtectedFile } from '../program/protected-files.ts';
 import { writeStandardOutput } from '../program/standard-output.ts';
 import { measured, workBar } from '../program/work-bar.ts';
 import { writeWhole } from '../program/write-whole.ts';
@@ -15,7 +15,7 @@ export async function exportChat(args: Arguments, operands: readonly string[]): 
   const [named, ...rest] = operands;
   const file = named === '-' ? undefined : named;
   refuseOperands(rest);
-  if (file !== undefined) await refusePreciousFile(args, file);
+  if (file !== undefined) await refuseProtectedFile(args, file);
   const client = await operatorClient(args);
   // A JSON database cannot hold files.
   const withFiles = !args.has('without-files') && !args.has('json-database');
