@@ -5,6 +5,7 @@ import type { Material } from '../../tls/material.ts';
 import type { MaterialSource } from '../../tls/transport-security.ts';
 import { awaitClientHello } from './client-hello.ts';
 import type { Counters } from './counters.ts';
+import { paceClosing } from './paced-closing.ts';
 import type { ProxyHeaders } from './proxy-protocol.ts';
 import { splitTlsWrites } from './tls-writes.ts';
 
@@ -26,6 +27,7 @@ export function createLineServer(
     return createPlainServer({ noDelay: true, allowHalfOpen: true }, (socket) =>
       headers.read(socket, (client) => {
         setClientAddress(socket, client);
+        paceClosing(socket);
         accept(socket);
       }),
     );
@@ -37,6 +39,7 @@ export function createLineServer(
     // Set after the handshake: a client that disconnects during it must be closed at once.
     socket.allowHalfOpen = true;
     splitTlsWrites(socket);
+    paceClosing(socket);
     accept(socket);
   });
   guardHandshakes(secure, tls, counters);

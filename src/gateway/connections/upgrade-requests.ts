@@ -4,6 +4,7 @@
  */
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { paceClosing } from './paced-closing.ts';
 import { splitTlsWrites } from './tls-writes.ts';
 
 /** Returns a server, which never listens, on which only the WebSocket requests of `server` arrive as `upgrade`. */
@@ -14,6 +15,7 @@ export function separateWebSockets(server: Server, event: 'connection' | 'secure
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     if (asksForWebSocket(request)) {
       splitTlsWrites(request.socket);
+      paceClosing(request.socket);
       webSockets.emit('upgrade', request, socket, head);
       return;
     }
