@@ -9,15 +9,27 @@ export const closesPerTurn = 32;
 
 type Done = (error?: Error | null) => void;
 
-/** At most two steps for each open connection. */
+/** A few steps for each open connection. */
 const waiting: (() => void)[] = [];
 /** In this turn. A renewal is scheduled while this is above 0. */
 let steps = 0;
 
 /** For connections that stay open. Their events keep their order. */
 export function paceClosing(socket: Socket): void {
+  socket.push = pushEndInTurn;
   socket._final = endInTurn;
   socket._destroy = destroyInTurn;
+}
+
+/** Null is the end of the input. */
+function pushEndInTurn(this: Socket, chunk: Uint8Array | null): boolean {
+  if (chunk !== null) return Socket.prototype.push.call(this, chunk);
+  runInTurn(() => {
+    Socket.prototype.push.call(this, null);
+    // As Node.js does, so that a paused socket ends too.
+    this.read(0);
+  });
+  return false;
 }
 
 function endInTurn(this: Socket, done: Done): void {

@@ -26,24 +26,26 @@ async function openMany() {
   return pairs;
 }
 
-/** The number of turns of the event loop in which sockets close. */
-async function countTurns(sockets: readonly Socket[]): Promise<number> {
+/** The number of turns of the event loop in which sockets emit the event. */
+async function countTurns(sockets: readonly Socket[], event = 'close'): Promise<number> {
   let turn = 0;
   let next = setImmediate(function count() {
     turn += 1;
     next = setImmediate(count);
   });
   const turns = await Promise.all(
-    sockets.map((socket) => new Promise((resolve) => socket.once('close', () => resolve(turn)))),
+    sockets.map((socket) => new Promise((resolve) => socket.once(event, () => resolve(turn)))),
   );
   clearImmediate(next);
   return new Set(turns).size;
 }
 
-t.test('paced closing: connections that end at once close in several turns', async (t) => {
+t.test('paced closing: connections that end at once do so in several turns, also paused ones', async (t) => {
   const pairs = await openMany();
+  const sockets = pairs.map(({ socket }, at) => (at % 2 === 0 ? socket : socket.pause()));
   for (const { wire } of pairs) wire.destroy();
-  t.ok((await countTurns(pairs.map(({ socket }) => socket))) > 1);
+  const turns = await Promise.all([countTurns(sockets, 'end'), countTurns(sockets)]);
+  t.ok(Math.min(...turns) > 1);
 });
 
 t.test('paced closing: so do those that are reset, and each reports its error', async (t) => {
