@@ -83,7 +83,7 @@ t.test('irc codec: splitting loses nothing but blank lines', async (t) => {
 
 t.test('irc codec: a long list takes several lines', async (t) => {
   const names = Array.from({ length: 500 }, (_, at) => `né${at}`);
-  const lines = packItems({ command: '353', params: ['ann'] }, names).map(formatLine);
+  const lines = packItems({ command: '353', params: ['ann'] }, names).map((line) => formatLine(line));
   t.equal(lines.length, 7);
   t.strictSame(
     lines.flatMap((line) => parseLine(line.trimEnd()).params[1]?.split(' ')),

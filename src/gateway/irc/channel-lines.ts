@@ -5,7 +5,7 @@ import type { Account, AccountId, ConversationId, NamedAccount } from '../../cha
 import type { GroupView } from '../../chat/vocabulary/view.ts';
 import { nameOf } from '../../delivery/present-form.ts';
 import { nickOf } from '../../protocol/irc/identifiers.ts';
-import { type Outgoing, packItems } from '../../protocol/irc/message.ts';
+import { freeBytes, type Outgoing, packTexts } from '../../protocol/irc/message.ts';
 import type { Network } from './network.ts';
 import type { Output } from './output.ts';
 import { formatSeconds, formatTime } from './time.ts';
@@ -85,13 +85,18 @@ export function topicLines(
 }
 
 export function namesLines(network: Network, output: Output, channel: Channel): readonly Outgoing[] {
-  const names = membersOf(network, channel).map(
-    (member) =>
-      prefixOf(channel, member) +
-      (output.has('userhost-in-names') ? network.directory.mask(member) : member.name),
-  );
+  const { directory, view } = network;
+  const params = [channel.isPrivate ? '@' : '=', channel.name];
+  const maxBytes = freeBytes(output.numeric('names', params));
+  const form = output.has('userhost-in-names') ? 'mask' : 'nick';
+  const itemOf = (member: NamedAccount): string =>
+    prefixOf(channel, member) + (form === 'mask' ? directory.mask(member) : member.name);
+  const texts =
+    channel.id === lobbyId
+      ? directory.lobby.texts(form, maxBytes)
+      : packTexts(view.membersInOrder(channel.id).map(itemOf), maxBytes);
   return [
-    ...packItems(output.numeric('names', [channel.isPrivate ? '@' : '=', channel.name]), names),
+    ...texts.map((text) => output.numeric('names', params, text)),
     output.numeric('endOfNames', [channel.name]),
   ];
 }

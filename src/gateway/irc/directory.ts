@@ -7,6 +7,7 @@ import { type Presence, returnMs } from '../../delivery/presence.ts';
 import { nickOf } from '../../protocol/irc/identifiers.ts';
 import type { Tags } from '../../protocol/irc/message.ts';
 import { preparedName } from '../requests/name-preparation.ts';
+import { LobbyNames } from './lobby-names.ts';
 import type { UserNotes } from './user-notes.ts';
 
 export interface DirectoryOptions {
@@ -31,11 +32,14 @@ export function toUserPart(text: string): string {
 export class Directory {
   readonly notes: UserNotes;
   readonly presenceChanges = new Listeners<[account: AccountId]>();
+  readonly lobby = new LobbyNames({ find: (id) => this.#named(id), mask: (account) => this.mask(account) });
   readonly #options: DirectoryOptions;
   /** With the timer of those who have no connection left. */
   readonly #online = new Map<AccountId, Timer | null>();
-  /** Of those who are online and were listed. Each login lists them all. */
+  /** Of those who are online and were listed. */
   readonly #names = new Map<AccountId, NamedAccount>();
+  /** Of those who are online. */
+  readonly #invisible = new Set<AccountId>();
   readonly #unsubscribe: () => void;
   #peak = 0;
 
@@ -43,6 +47,7 @@ export class Directory {
     const { presence } = options;
     this.#options = options;
     this.notes = options.notes;
+    this.notes.listingChanges.add((account) => this.#relist(account));
     this.#unsubscribe = presence.onChange((accounts) => {
       const changed = accounts ?? [
         ...this.#online.keys(),
@@ -54,8 +59,7 @@ export class Directory {
 
   /** `peak`: the most who were online since this node started. */
   count(): { readonly online: number; readonly invisible: number; readonly peak: number } {
-    const invisible = this.notes.invisible().filter((account) => this.#online.has(account)).length;
-    return { online: this.#online.size, invisible, peak: this.#peak };
+    return { online: this.#online.size, invisible: this.#invisible.size, peak: this.#peak };
   }
 
   find(nick: string): Account | undefined {
@@ -69,7 +73,7 @@ export class Directory {
   online(): readonly NamedAccount[] {
     const online: NamedAccount[] = [];
     for (const id of this.#online.keys()) {
-      const named = this.#names.get(id) ?? this.#lookUp(id);
+      const named = this.#named(id);
       if (named !== undefined) online.push(named);
     }
     return online;
@@ -103,6 +107,8 @@ export class Directory {
   remove(account: AccountId): boolean {
     this.#online.get(account)?.cancel();
     this.#names.delete(account);
+    this.lobby.remove(account);
+    this.#invisible.delete(account);
     return this.#online.delete(account);
   }
 
@@ -112,10 +118,19 @@ export class Directory {
     for (const timer of this.#online.values()) timer?.cancel();
   }
 
-  #lookUp(id: AccountId): NamedAccount | undefined {
+  #named(id: AccountId): NamedAccount | undefined {
+    const known = this.#names.get(id);
+    if (known !== undefined) return known;
     const account = this.#options.view.accountById(id);
     if (account !== undefined) this.#names.set(id, { id, name: account.name });
     return account;
+  }
+
+  #relist(account: AccountId): void {
+    if (!this.#online.has(account)) return;
+    this.lobby.update(account);
+    if (this.notes.of(account).isInvisible) this.#invisible.add(account);
+    else this.#invisible.delete(account);
   }
 
   #observe(account: AccountId): void {
@@ -125,7 +140,9 @@ export class Directory {
       timer?.cancel();
       this.#online.set(account, null);
       this.#peak = Math.max(this.#peak, this.#online.size);
-      if (timer === undefined) this.presenceChanges.notify(account);
+      if (timer !== undefined) return;
+      this.#relist(account);
+      this.presenceChanges.notify(account);
     } else if (timer === null) {
       const goOffline = (): void => {
         if (this.#online.get(account) !== leaving) return;

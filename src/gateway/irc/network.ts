@@ -11,6 +11,7 @@ import type { Service } from '../requests/service.ts';
 import type { DeliveryLeases } from './delivery-leases.ts';
 import type { DeviceCursors } from './device-cursors.ts';
 import type { Directory } from './directory.ts';
+import type { Monitors } from './monitors.ts';
 
 /** The cluster as an IRC network: what all IRC connections of a node share. */
 export interface Network {
@@ -30,6 +31,7 @@ export interface Network {
   readonly service: Service;
   readonly delivery: Delivery;
   readonly directory: Directory;
+  readonly monitors: Monitors;
   readonly devices: DeviceCursors;
   readonly leases: DeliveryLeases;
   readonly floods: TurnQueue;

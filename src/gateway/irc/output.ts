@@ -61,9 +61,9 @@ export class Output {
     const time = this.has('server-time') ? formatTime(this.#clock.wallMs()) : undefined;
     const formatOne = (line: Outgoing): string => {
       // Simple clients recognize PING, ERROR and AUTHENTICATE by the start of the line.
-      const all = line.source === undefined ? { ...line.tags } : { time, ...line.tags };
-      const tags = Object.entries(all).filter(([name]) => this.has(capabilityOfTag(name)));
-      return formatLine({ ...line, tags: Object.fromEntries(tags) });
+      const tags: Record<string, string | undefined> = line.source === undefined ? {} : { time };
+      for (const name in line.tags) if (this.has(capabilityOfTag(name))) tags[name] = line.tags[name];
+      return formatLine(line, tags);
     };
     return lines.map(formatOne).join('');
   }

@@ -2,7 +2,6 @@ import { atMost } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import { TurnBudget } from '../../base/turn-budget.ts';
 import { TurnQueue } from '../../base/turn-queue.ts';
-import { foldName } from '../../chat/names/names.ts';
 import type { Account, AccountId, ChatEvent } from '../../chat/vocabulary/types.ts';
 import { addTo, type Lists, removeFrom } from '../../delivery/listener-lists.ts';
 import { MemberSelection } from '../../delivery/member-selection.ts';
@@ -16,6 +15,7 @@ import { DeliveryLeases } from './delivery-leases.ts';
 import { answerMs } from './delivery-probe.ts';
 import { commitMs, DeviceCursors } from './device-cursors.ts';
 import { Directory } from './directory.ts';
+import { type Monitor, Monitors } from './monitors.ts';
 import type { Network } from './network.ts';
 import { Output } from './output.ts';
 import { IrcSession } from './session.ts';
@@ -23,7 +23,7 @@ import type { User } from './user.ts';
 import { type Invitation, UserNotes } from './user-notes.ts';
 
 export interface IrcServerOptions
-  extends Omit<Network, 'directory' | 'devices' | 'leases' | 'floods' | 'budgets' | 'outage'> {
+  extends Omit<Network, 'directory' | 'monitors' | 'devices' | 'leases' | 'floods' | 'budgets' | 'outage'> {
   readonly node: number;
   readonly engine: Pick<Engine<unknown, ChatEvent>, 'onApplied' | 'onLeader'>;
   readonly bus: Pick<PeerBus, 'onPeer'>;
@@ -63,6 +63,7 @@ export class IrcServer {
       directory,
       outage,
       budgets,
+      monitors: new Monitors(),
       devices: new DeviceCursors(clock, view, service.proposeOwn),
       leases: new DeliveryLeases(clock, presence, node),
       floods: new TurnQueue(clock),
@@ -89,7 +90,10 @@ export class IrcServer {
       entered: (user) => addTo(this.#byAccount, user.account.id, user),
       ended: () => {
         this.#sessions.delete(session);
-        if (session.user !== null) removeFrom(this.#byAccount, session.user.account.id, session.user);
+        const { user } = session;
+        if (user === null) return;
+        removeFrom(this.#byAccount, user.account.id, user);
+        this.#network.monitors.clear(user);
       },
     });
     this.#sessions.add(session);
@@ -181,12 +185,12 @@ export class IrcServer {
 
   /** `mask` null: offline. */
   #tellMonitors(name: string, mask: string | null): void {
-    for (const { output } of this.#monitorsOf(name)) {
+    for (const { output } of this.#network.monitors.of(name)) {
       output.hint(output.numeric(mask === null ? 'monitorOffline' : 'monitorOnline', [], mask ?? name));
     }
   }
 
-  #tell(users: Iterable<User>, capability: Capability, line: Outgoing): void {
+  #tell(users: Iterable<Pick<User, 'output'>>, capability: Capability, line: Outgoing): void {
     const outputs = Array.from(users, ({ output }) => output).filter((output) => output.has(capability));
     Output.hintAll(outputs, line);
   }
@@ -202,18 +206,10 @@ export class IrcServer {
     return neighbours;
   }
 
-  /** Those who monitor the nick. */
-  #monitorsOf(name: string): readonly User[] {
-    const folded = foldName(name);
-    const monitors: User[] = [];
-    for (const { user } of this.#sessions) if (user?.monitored.has(folded) === true) monitors.push(user);
-    return monitors;
-  }
-
-  #followersOf(account: Account): ReadonlySet<User> {
-    const monitors = this.#monitorsOf(account.name).filter(
-      (user) => user.account.id !== account.id && user.output.has('extended-monitor'),
-    );
+  #followersOf(account: Account): ReadonlySet<Monitor> {
+    const monitors = this.#network.monitors
+      .of(account.name)
+      .filter((user) => user.account.id !== account.id && user.output.has('extended-monitor'));
     return new Set([...this.#neighboursOf(account), ...monitors]);
   }
 }

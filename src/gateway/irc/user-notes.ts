@@ -35,6 +35,8 @@ const blank = { changedMs: 0, user: '', realName: '', away: '', quitReason: '', 
 
 export class UserNotes {
   readonly awayChanges = new Listeners<[account: AccountId]>();
+  /** Of `user` or `isInvisible`. */
+  readonly listingChanges = new Listeners<[account: AccountId]>();
   readonly invitations = new Listeners<[invitation: Invitation]>();
   readonly #clock: Clock;
   readonly #presence: Presence;
@@ -55,13 +57,7 @@ export class UserNotes {
   }
 
   of(account: AccountId): UserState {
-    return this.#states.get(account)?.state ?? { ...blank, account };
-  }
-
-  invisible(): readonly AccountId[] {
-    const accounts: AccountId[] = [];
-    for (const { state } of this.#states.values()) if (state.isInvisible) accounts.push(state.account);
-    return accounts;
+    return this.#states.get(account)?.state ?? { account, ...blank };
   }
 
   update(account: AccountId, change: Partial<Omit<UserState, 'account' | 'changedMs'>>): void {
@@ -100,9 +96,15 @@ export class UserNotes {
       const known = this.of(state.account);
       if (state.changedMs < known.changedMs) continue;
       this.#states.set(state.account, { state, heardMs: this.#clock.monotonicMs() });
-      if (state.away !== known.away) this.awayChanges.notify(state.account);
+      this.#reportChanges(known);
     }
     this.#schedule();
+  }
+
+  #reportChanges(before: UserState): void {
+    const { account, user, isInvisible, away } = this.of(before.account);
+    if (user !== before.user || isInvisible !== before.isInvisible) this.listingChanges.notify(account);
+    if (away !== before.away) this.awayChanges.notify(account);
   }
 
   #schedule(): void {
@@ -113,7 +115,7 @@ export class UserNotes {
       for (const [account, { state, heardMs }] of this.#states) {
         if (this.#clock.monotonicMs() - heardMs < expiryMs) continue;
         this.#states.delete(account);
-        if (state.away !== '') this.awayChanges.notify(account);
+        this.#reportChanges(state);
       }
       this.#schedule();
     });

@@ -27,8 +27,6 @@ export class User {
   readonly feed: Feed;
   /** Null for clients without a replay: guests, and those that fetch the history. */
   readonly probe: DeliveryProbe | null;
-  /** The nicks of MONITOR as typed, by folded name. */
-  readonly monitored = new Map<string, string>();
   multiline: MultilineBatch | null = null;
   /** The text of this connection's last AWAY. */
   away = '';

@@ -71,13 +71,18 @@ function parseTag(tag: string): [string, string] {
  * One line with its CR LF, whatever the parameters contain: control characters are escaped, a word that would shift the others becomes `*`,
  * and the line ends at the limit. Callers split what must arrive whole (`freeBytes`).
  */
-export function formatLine(message: Outgoing): string {
-  const tags = Object.entries(message.tags ?? {}).flatMap(([name, value]) => {
-    if (value === undefined) return [];
-    const escaped = value.replace(/[; \\\r\n]/g, (char) => `\\${escapes.get(char)}`);
-    return value === '' ? name : `${name}=${escapeLine(escaped)}`;
-  });
-  return `${tags.length === 0 ? '' : `@${tags.join(';')} `}${truncate(bodyOf(message), lineBytes)}\r\n`;
+export function formatLine(message: Outgoing, tags: Tags = message.tags ?? {}): string {
+  let start = '';
+  for (const name of Object.keys(tags)) {
+    const value = tags[name];
+    if (value !== undefined) start += (start === '' ? '@' : ';') + formatTag(name, value);
+  }
+  return `${start}${start === '' ? '' : ' '}${truncate(bodyOf(message), lineBytes)}\r\n`;
+}
+
+function formatTag(name: string, value: string): string {
+  const escaped = value.replace(/[; \\\r\n]/g, (char) => `\\${escapes.get(char)}`);
+  return value === '' ? name : `${name}=${escapeLine(escaped)}`;
 }
 
 /** Bytes that the text of this message may have. */
@@ -87,7 +92,11 @@ export function freeBytes(message: Outgoing): number {
 
 /** Repeats the message as often as its text needs to list all items. */
 export function packItems(message: Outgoing, items: Iterable<string>, separator = ' '): Outgoing[] {
-  const maxBytes = freeBytes(message);
+  return packTexts(items, freeBytes(message), separator).map((text) => ({ ...message, text }));
+}
+
+/** Joins the items to texts of at most `maxBytes`. A longer item stands alone. */
+export function packTexts(items: Iterable<string>, maxBytes: number, separator = ' '): string[] {
   const lines: string[][] = [];
   let usedBytes = Number.POSITIVE_INFINITY;
   for (const item of items) {
@@ -98,7 +107,7 @@ export function packItems(message: Outgoing, items: Iterable<string>, separator 
     }
     lines.at(-1)?.push(item);
   }
-  return lines.map((line) => ({ ...message, text: line.join(separator) }));
+  return lines.map((line) => line.join(separator));
 }
 
 /** Wraps lines in a batch. Lines of a nested batch keep their reference. */

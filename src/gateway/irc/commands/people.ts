@@ -1,12 +1,10 @@
 /** Presence and profiles. */
 import { limits } from '../../../base/limits.ts';
 import { isGlob } from '../../../chat/names/glob.ts';
-import { foldName } from '../../../chat/names/names.ts';
 import type { Account } from '../../../chat/vocabulary/types.ts';
 import { ircLimits } from '../../../protocol/irc/features.ts';
 import { packItems, wordsOf } from '../../../protocol/irc/message.ts';
 import { stripFormatting } from '../../../protocol/irc/text.ts';
-import { preparedName } from '../../requests/name-preparation.ts';
 import { channelOf, prefixOf } from '../channel-lines.ts';
 import { Failure, NumericError } from '../refusals.ts';
 import type { User } from '../user.ts';
@@ -55,23 +53,24 @@ export const peopleCommands: Commands = {
     help: 'Tells you when people come online and go offline.',
     minParams: 1,
     run(user, { params: [action = '', list = ''] }) {
-      const { monitored, output } = user;
+      const { output } = user;
+      const { monitors } = user.network;
       const nicks = wordsOf(list, ',').filter((nick) => !isGlob(nick) && nick.length <= limits.nameMaxChars);
       switch (action.toUpperCase()) {
         case '+':
           return monitor(user, nicks);
         case '-':
-          for (const nick of nicks) monitored.delete(keyOf(nick));
+          for (const nick of nicks) monitors.remove(user, nick);
           return;
         case 'C':
-          return monitored.clear();
+          return monitors.clear(user);
         case 'L':
           return output.reply(
-            ...packItems(output.numeric('monitorList'), monitored.values(), ','),
+            ...packItems(output.numeric('monitorList'), monitors.nicksOf(user), ','),
             output.numeric('endOfMonitorList'),
           );
         case 'S':
-          return showStatus(user, [...monitored.values()]);
+          return showStatus(user, monitors.nicksOf(user));
         default:
           throw new Failure('INVALID_PARAMS', 'The subcommands are +, -, C, L and S.');
       }
@@ -125,26 +124,18 @@ export const peopleCommands: Commands = {
   },
 };
 
-function keyOf(nick: string): string {
-  return foldName(preparedName(nick));
-}
-
 function findOnline({ network: { directory } }: User, nick: string): Account | undefined {
   const account = directory.find(nick);
   return account !== undefined && directory.isOnline(account) ? account : undefined;
 }
 
 function monitor(user: User, nicks: readonly string[]): void {
-  const { monitored, output } = user;
+  const added: string[] = [];
   for (const nick of nicks) {
-    if (monitored.size < ircLimits.monitoredNicks || monitored.has(keyOf(nick)))
-      monitored.set(keyOf(nick), nick);
-    else output.replyNumeric('monitorFull', [String(ircLimits.monitoredNicks), nick]);
+    if (user.network.monitors.add(user, nick)) added.push(nick);
+    else user.output.replyNumeric('monitorFull', [String(ircLimits.monitoredNicks), nick]);
   }
-  showStatus(
-    user,
-    nicks.filter((nick) => monitored.has(keyOf(nick))),
-  );
+  showStatus(user, added);
 }
 
 function showStatus(user: User, nicks: readonly string[]): void {
