@@ -46,6 +46,11 @@ t.test(
     const verdict = await new Validator().validate(structuredClone({ ...document }));
     t.ok(verdict.valid, JSON.stringify(verdict.errors));
     t.strictSame(await readDocument(originOf(leader.id)), document);
+    for (const form of ['json', 'yaml']) {
+      const copy = await fetch(`${first}/api/docs/${form}`);
+      t.match(copy.headers.get('content-type'), form);
+      t.ok((await copy.text()) === JSON.stringify(document));
+    }
     const page = await fetch(`${first}/api/docs/`);
     const policy = page.headers.get('content-security-policy') ?? '';
     t.equal(page.status, 200);

@@ -1,7 +1,7 @@
 /** `/api`: all routes, the OpenAPI document and the pages that show it. */
 import swagger from '@fastify/swagger';
 import swaggerUi from '@fastify/swagger-ui';
-import type { FastifyError, FastifyInstance, FastifyPluginAsync } from 'fastify';
+import type { FastifyError, FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify';
 import type { Clock } from '../../base/clock.ts';
 import type { CodedError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -72,6 +72,12 @@ export interface ApiOptions {
 
 /** Per minute and node. */
 const requestsPerAccount = 3_000;
+const jsonType = 'application/json; charset=utf-8';
+/** Routes of Swagger UI. JSON is valid YAML, whose usual form takes longer to encode than an election timeout. */
+const documentTypes = new Map([
+  ['/api/docs/json', jsonType],
+  ['/api/docs/yaml', 'application/x-yaml'],
+]);
 
 export function api(options: ApiOptions): FastifyPluginAsync {
   return async (scope) => {
@@ -87,12 +93,25 @@ export function api(options: ApiOptions): FastifyPluginAsync {
           $id === undefined ? `def-${at}` : String($id),
       },
     });
-    scope.get('/api/openapi.json', { schema: { hide: true } }, () => scope.swagger());
+    // Anybody can ask for the document, so it is encoded only once.
+    let document: Buffer | undefined;
+    const sendDocument = (reply: FastifyReply, type = jsonType): FastifyReply => {
+      document ??= Buffer.from(JSON.stringify(scope.swagger()));
+      return reply.type(type).send(document);
+    };
+    scope.get('/api/openapi.json', { schema: { hide: true } }, (_request, reply) => sendDocument(reply));
     await scope.register(swaggerUi, {
       routePrefix: '/api/docs',
       baseDir: packageFile('dist/programs/api-docs'),
       logo: { type: 'image/svg+xml', content: '' },
       staticCSP: pagePolicy,
+      uiHooks: {
+        onRequest({ routeOptions }, reply, next) {
+          const type = documentTypes.get(routeOptions.url ?? '');
+          if (type === undefined) next();
+          else void sendDocument(reply, type);
+        },
+      },
       uiConfig: { layout: 'BaseLayout', deepLinking: true, validatorUrl: null },
       theme: { title: 'Conclave: HTTP API' },
     });
