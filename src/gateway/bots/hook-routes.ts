@@ -16,6 +16,7 @@ import { requestJson } from '../http/request-text.ts';
 import type { Resources } from '../http/resources.ts';
 import type { HookSecrets } from '../secrets/hook-secrets.ts';
 import { hashSecret } from '../secrets/identifiers.ts';
+import { LargePosts } from './large-posts.ts';
 import { readPayload } from './payloads/body.ts';
 import { botExtrasOf } from './payloads/bot-extras.ts';
 import { isDiscord } from './payloads/discord.ts';
@@ -52,7 +53,9 @@ type ByUrl = Own & { Body: Buffer | undefined; Querystring: Readonly<Record<stri
 export function addHookPosts(scope: FastifyInstance, resources: Resources, options: HookRoutesOptions): void {
   const authenticator = new HookAuthenticator(resources.view, options);
   void scope.register(async (inner) => addSignedPosts(inner, resources, authenticator));
-  void scope.register(async (inner) => addUrlPosts(inner, resources, authenticator));
+  void scope.register(async (inner) =>
+    addUrlPosts(inner, resources, authenticator, new LargePosts(options.clock)),
+  );
 }
 
 const aboutPosts = `Whoever posts shows the secret: in \`Authorization: Bearer whsec_…\`, or by signing the body as the Standard Webhooks
@@ -166,7 +169,12 @@ function addSignedPosts(
   );
 }
 
-function addUrlPosts(scope: FastifyInstance, { service }: Resources, authenticator: HookAuthenticator): void {
+function addUrlPosts(
+  scope: FastifyInstance,
+  { service }: Resources,
+  authenticator: HookAuthenticator,
+  posts: LargePosts,
+): void {
   scope.removeAllContentTypeParsers();
   scope.addContentTypeParser(
     '*',
@@ -177,15 +185,17 @@ function addUrlPosts(scope: FastifyInstance, { service }: Resources, authenticat
   scope.addHook<Own>('onRequest', async (request, reply) => {
     await service.barrier({ stale: false });
     authenticator.count(authenticator.hookOf(request), reply);
+    await posts.admit(request.headers, reply.raw);
   });
   const options = { bodyLimit: payloadBytes, schema: { hide: true }, config: { access: 'open' } } as const;
   // Instructions for Discord tell people to append `/slack` or `/github`.
   for (const suffix of ['', '/', '/slack', '/github']) {
     scope.post<ByUrl>(`/hooks/:id/:token${suffix}`, options, async (request, reply) => {
       const { body = Buffer.alloc(0), headers, query, ip } = request;
-      const payload = await readPayload(body, headers['content-type']);
-      const answersAsDiscord = isDiscord(payload);
-      const text = translate(payload, headers);
+      const { payload, answersAsDiscord, text } = await posts.translate(body.length, async () => {
+        const read = await readPayload(body, headers['content-type']);
+        return { payload: read, answersAsDiscord: isDiscord(read), text: translate(read, headers) };
+      });
       if (text === null) return 'ok: this event makes no message';
       const hook = authenticator.hookOf(request);
       const delivery = deliveryHeaders.map((name) => headers[name]).find(Boolean);

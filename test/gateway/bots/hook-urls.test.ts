@@ -1,5 +1,6 @@
 /** Incoming webhooks by their URL alone. */
 import t from 'tap';
+import { largeUploadBytes, uploadsAtOnce } from '../../../src/gateway/bots/large-posts.ts';
 import { startNodes, type TestNode } from '../../harness/gateway.ts';
 import { call, join, textOf } from '../api/support/http-caller.ts';
 import { recordLog } from './support/log-lines.ts';
@@ -85,4 +86,11 @@ t.test('url: refusals name their cause, and the token is in no answer, log line 
   const metrics = await (await fetch(`http://127.0.0.1:${second.httpPort}/metrics`)).text();
   t.match(lines.join(), '/hooks/:id/:token');
   t.notMatch([...answers, ...lines, metrics].join(), token);
+});
+
+t.test('url: many large posts at once all arrive', async (t) => {
+  const { path, texts } = await createHook('large');
+  const names = Array.from({ length: 2 * uploadsAtOnce }, (_, at) => `build ${at}`);
+  await Promise.all(names.map((text) => post(path, { text, log: 'x'.repeat(largeUploadBytes) })));
+  t.strictSame((await texts()).sort(), names.sort());
 });

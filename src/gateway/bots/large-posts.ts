@@ -1,0 +1,39 @@
+import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
+import type { Clock } from '../../base/clock.ts';
+import { KIB, limits } from '../../base/limits.ts';
+import { Semaphore } from '../../base/semaphore.ts';
+import { throttled } from '../files/throttle.ts';
+
+export const uploadsAtOnce = 8;
+export const largeUploadBytes = 256 * KIB;
+/** Takes a few milliseconds to translate at most. */
+export const smallPostBytes = 8 * KIB;
+
+/** Bounds the memory and the time that large posts to webhooks take together. They wait, since GitHub does not repeat a refused one. */
+export class LargePosts {
+  readonly #clock: Pick<Clock, 'after' | 'monotonicMs'>;
+  readonly #uploads = new Semaphore(uploadsAtOnce, limits.httpConnections);
+  readonly #translations = new Semaphore(1, limits.httpConnections);
+
+  constructor(clock: Pick<Clock, 'after' | 'monotonicMs'>) {
+    this.#clock = clock;
+  }
+
+  /** Resolves when the body may be read. One of unknown length counts as large. */
+  async admit(headers: IncomingHttpHeaders, response: ServerResponse): Promise<void> {
+    if (Number(headers['content-length']) < largeUploadBytes) return;
+    await this.#uploads.acquire();
+    if (response.destroyed) this.#uploads.release();
+    else response.once('close', () => this.#uploads.release());
+  }
+
+  /** Large bodies go one at a time, each followed by a pause, also if it is refused. */
+  async translate<Result>(bytes: number, work: () => Promise<Result>): Promise<Result> {
+    if (bytes <= smallPostBytes) return work();
+    const [outcome] = await this.#translations.run(() =>
+      throttled(this.#clock, () => Promise.allSettled([work()])),
+    );
+    if (outcome.status === 'rejected') throw outcome.reason;
+    return outcome.value;
+  }
+}
