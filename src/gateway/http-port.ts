@@ -17,13 +17,14 @@ import type { Material } from '../tls/material.ts';
 import type { MaterialSource } from '../tls/transport-security.ts';
 import type { Admission } from './connections/address-limits.ts';
 import type { Counters } from './connections/counters.ts';
+import { PacedWebSocket } from './connections/paced-web-socket.ts';
 import { type Refusals, refusalText } from './connections/refusals.ts';
 import { guardHandshakes, serverOptions } from './connections/secure-server.ts';
 import { TrustedProxies } from './connections/trusted-proxies.ts';
 import { asksForWebSocket, separateWebSockets } from './connections/upgrade-requests.ts';
 import { showsPageCookie } from './http/cookies.ts';
 import { HttpConnections } from './http/http-connections.ts';
-import { closePipelinedResponses } from './http/pipelined-responses.ts';
+import { queuePipelinedRequests } from './http/pipelined-requests.ts';
 import { sendProblem } from './http/problems.ts';
 import { logRequests, requestIdOf } from './http/request-log.ts';
 import { readStrictJson, requireUnicodeQueries } from './http/request-text.ts';
@@ -111,7 +112,8 @@ export function buildHttp(options: HttpOptions): FastifyInstance {
     options.logger.debug({ cause: error.message }, 'a native connection broke');
   };
   void app.register(websocket, {
-    options: { ...webSocketBounds, server },
+    // The plugin's types also expect the module's exports on the class.
+    options: { ...webSocketBounds, WebSocket: PacedWebSocket as never, server },
     // Sessions have already closed; this does not wait for the closing handshake of the rest.
     preClose(done) {
       for (const client of this.websocketServer.clients) client.terminate();
@@ -174,7 +176,7 @@ function createApp({ tls, counters, connectionsPerAddress, refusals, ...options 
     return secure;
   };
   const app = create();
-  closePipelinedResponses(app.server);
+  queuePipelinedRequests(app.server);
   const event = tls === null ? 'connection' : 'secureConnection';
   const connections = new HttpConnections(app.server, event, bounds, guards);
   if (!proxies.isEmpty) resolveClientAddresses(app, proxies, connections);

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { atMost, type Clock, type Timer } from '../../base/clock.ts';
 import type { ErrorCode } from '../../base/errors.ts';
 import { detectDialect, invitationTaken, type LineDialect, readInvitation } from '../../protocol/detect.ts';
@@ -70,6 +71,8 @@ export interface LineConnectionOptions {
 
 /** Lines read ahead before reading pauses. One chunk may exceed it. */
 const readAheadLines = 64;
+/** Lines that need no other node, such as invalid ones, would all be answered before anything else runs. */
+export const linesAtOnce = 16;
 const goodbyeMs = 1_000;
 /** Time for a slow network to take the output for a client that has ended its side. */
 const flushMs = 60_000;
@@ -92,6 +95,7 @@ export class LineConnection {
   #refusedDialect: LineDialect = 'pipe';
   #session: LineSession | null = null;
   #queue: Line[] = [];
+  #answered = 0;
   #hasReadLine = false;
   #working = false;
   #ended = false;
@@ -166,6 +170,7 @@ export class LineConnection {
       if (line === undefined) break;
       await this.#answer(line);
       await this.transport.drained();
+      if (++this.#answered % linesAtOnce === 0) await nextTurn();
       if (this.#queue.length < readAheadLines && !this.#ended) this.transport.resume();
     }
     if (this.#ended && !this.#closing) {

@@ -46,6 +46,7 @@ export class SocketLines implements LineTransport {
   read(reader: LineReader): void {
     this.#socket.once('close', () => reader.closed());
     this.#socket.on('data', (chunk) => {
+      if (this.#socket.writableEnded) return;
       let from = 0;
       do {
         reader.receive(this.#splitter.push(chunk.subarray(from, from + sliceBytes)));

@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Counters } from '../connections/counters.ts';
+import { PacedWebSocket } from '../connections/paced-web-socket.ts';
 import { asksForWebSocket } from '../connections/upgrade-requests.ts';
 import { webSocketBounds } from '../native/native-socket.ts';
 import type { LineTimeouts } from './line-connection.ts';
@@ -43,6 +44,7 @@ export class UpgradeDetector {
       noServer: true,
       clientTracking: false,
       ...webSocketBounds,
+      WebSocket: PacedWebSocket,
       handleProtocols: (offered) =>
         [...offered].find((name) => options.protocols?.includes(name) ?? true) ?? false,
     });

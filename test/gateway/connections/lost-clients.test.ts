@@ -103,9 +103,11 @@ t.test(
     const { node, online } = await startNode(t);
     const tokens = [await join(node, 'ann'), await join(node, 'bob')];
     const socket = connect(node.httpPort, '127.0.0.1');
-    for (const token of tokens)
-      socket.write(`GET /api/v1/events HTTP/1.1\r\nhost: x\r\nauthorization: Bearer ${token}\r\n\r\n`);
-    await until('both are online', 10_000, async () => (await online()).length === 3);
+    const requests = tokens.map(
+      (token) => `GET /api/v1/events HTTP/1.1\r\nhost: x\r\nauthorization: Bearer ${token}\r\n\r\n`,
+    );
+    socket.write(requests.join(''));
+    await until('the first is online', 10_000, async () => (await online()).includes('ann'));
     socket.destroy();
     await until('the first is offline', 10_000, async () => !(await online()).includes('ann'));
     t.same(await online(), ['observer']);

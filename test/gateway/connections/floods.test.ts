@@ -1,0 +1,67 @@
+/** One connection that sends as fast as it can must leave turns of the event loop to the others. */
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import t from 'tap';
+import { WebSocket } from 'ws';
+import { framesAtOnce } from '../../../src/gateway/connections/paced-web-socket.ts';
+import { linesAtOnce } from '../../../src/gateway/lines/line-connection.ts';
+import { startNodes, type TestNode } from '../../harness/gateway.ts';
+import { newSession } from '../../harness/native-client.ts';
+
+const { nodes, stop } = await startNodes(1, {}, {}, [{ dialect: 'slash', port: 0, dialBack: false }]);
+t.teardown(stop);
+const [node] = nodes as [TestNode];
+const count = 1_280;
+
+async function turnsUntil(done: Promise<unknown>): Promise<number> {
+  let turns = 0;
+  let next = setImmediate(function turn() {
+    turns += 1;
+    next = setImmediate(turn);
+  });
+  await done;
+  clearImmediate(next);
+  return turns;
+}
+
+/** `flood` sends its frames in one write. */
+async function openWebSocket(port: number | undefined, path: string) {
+  const socket = new WebSocket(`ws://127.0.0.1:${port}${path}`);
+  t.teardown(() => socket.terminate());
+  const [[response]] = await Promise.all([once(socket, 'upgrade'), once(socket, 'open')]);
+  const stream: Socket = response.socket;
+  const flood = (send: (at: number) => void): void => {
+    stream.cork();
+    for (let at = 1; at <= count; at++) send(at);
+    stream.uncork();
+  };
+  return { socket, flood };
+}
+
+t.test('floods: invalid lines are all answered, a few in each turn', async (t) => {
+  const answers = connect(node.chatPort, '127.0.0.1').end('y\n'.repeat(count)).toArray();
+  t.ok((await turnsUntil(answers)) >= count / linesAtOnce);
+  t.equal((await answers).join('').match(/^Invalid request/gm)?.length, count);
+});
+
+t.test('floods: so are native requests, in their order', async (t) => {
+  const { socket, flood } = await openWebSocket(node.httpPort, '/ws');
+  socket.send(JSON.stringify({ op: 'hello', v: 1, ...newSession() }));
+  await once(socket, 'message');
+  const numbers: number[] = [];
+  const answered = new Promise<void>((resolve) =>
+    socket.on('message', (data) => {
+      for (const { q } of [JSON.parse(String(data))].flat()) if (numbers.push(q) === count) resolve();
+    }),
+  );
+  flood((q) => socket.send(JSON.stringify({ op: 'none', q })));
+  t.ok((await turnsUntil(answered)) >= count / framesAtOnce);
+  t.ok(numbers.every((q, at) => q === at + 1));
+});
+
+t.test('floods: control frames count too, also on a listener', async (t) => {
+  const { socket, flood } = await openWebSocket(node.listenerPorts[0], '/');
+  flood(() => socket.pong());
+  socket.ping();
+  t.ok((await turnsUntil(once(socket, 'pong'))) >= count / framesAtOnce);
+});
