@@ -18,6 +18,8 @@ export type CrowdSizes = typeof crowdReaders;
 export const maxDeferredEvents = { all: 2_048, urgent: 256 };
 /** With more events the round is fast, so that it makes room before the limit is reached. */
 export const maxSlowEvents = 256;
+/** Further changes of people wait for later rounds. A calendar can set thousands of statuses at once, and each goes to every reader. */
+export const peoplePerRound = 100;
 /** A loop over readers ends its turn when `handed` has grown by this much. */
 export const handedPerTurn = 8_192;
 /** A step of a round ends after so many readers that got an event, or so many in all. A slow round pauses between steps. */
@@ -30,6 +32,8 @@ export interface DeferredReader {
   changed(change: StateChange): void;
   group(event: GroupEvent): void;
 }
+
+type PersonChange = StateChange & { readonly what: 'person' };
 
 interface DeferredEvent {
   /** Null for an urgent event, which nothing supersedes. */
@@ -49,6 +53,9 @@ export class DeferredEvents {
   #first = 0;
   #urgent = 0;
   #handed = 0;
+  /** For later rounds, one for each person: readers get the current state. Empty while there are no events. */
+  readonly #waitingPeople = new Map<AccountId, PersonChange>();
+  #peopleInRound = 0;
   /** Reader → number of the next event for it. */
   readonly #readers = new Map<DeferredReader, number>();
   #pause: Timer | null = null;
@@ -84,6 +91,14 @@ export class DeferredEvents {
     return event.kind === 'changed' ? this.#deferChange(event.change, least) : null;
   }
 
+  /** For all readers but the person's own. False if it is not deferred. */
+  deferPerson(change: PersonChange, least: CrowdSizes): boolean {
+    if (this.#readers.size < least.notices) return false;
+    this.#waitingPeople.set(change.account, change);
+    this.#admitPeople();
+    return true;
+  }
+
   /** Stores the readers with the event, since the group may change or be deleted before delivery. False if it is not deferred. */
   deferGroupEvent(event: GroupEvent, readers: readonly DeferredReader[], least: CrowdSizes): boolean {
     const isFull = this.#urgent >= maxDeferredEvents.urgent || this.#events.length >= maxDeferredEvents.all;
@@ -114,6 +129,7 @@ export class DeferredEvents {
     this.#pause?.cancel();
     this.#readers.clear();
     this.#events.length = 0;
+    this.#waitingPeople.clear();
   }
 
   #deferMessage(event: MessageEvent, least: CrowdSizes): AccountId | null {
@@ -146,22 +162,29 @@ export class DeferredEvents {
     return by;
   }
 
+  #admitPeople(): void {
+    for (const [person, change] of this.#waitingPeople) {
+      if (this.#peopleInRound === peoplePerRound) return;
+      this.#waitingPeople.delete(person);
+      if (this.#view.accountById(person) === undefined) continue;
+      this.#peopleInRound += 1;
+      this.#addChange(change, `${person}`, (account) => account !== person);
+    }
+  }
+
   #deferChange(change: StateChange, least: CrowdSizes): AccountId | null {
+    if (!('by' in change) || !this.isCrowded(change.conversation, least.notices)) return null;
+    const id = change.conversation;
+    const subject = `${id} ${change.what} ${change.what === 'pin' ? change.sequence : change.field}`;
+    this.#addChange(change, subject, (account) => this.#view.conversation(id)?.includes(account) === true);
+    return change.by;
+  }
+
+  #addChange(change: StateChange, subject: string, concerns: DeferredEvent['concerns']): void {
     const deliver: DeferredEvent['deliver'] = (reader, isSuperseded) => {
       if (!isSuperseded) reader.changed(change);
     };
-    if (change.what === 'person') {
-      this.#add({ subject: `${change.account}`, concerns: () => true, deliver });
-      return change.account;
-    }
-    if (!('by' in change) || !this.isCrowded(change.conversation, least.notices)) return null;
-    const id = change.conversation;
-    this.#add({
-      subject: `${id} ${change.what} ${change.what === 'pin' ? change.sequence : change.field}`,
-      concerns: (account) => this.#view.conversation(id)?.includes(account) === true,
-      deliver,
-    });
-    return change.by;
+    this.#add({ subject, concerns, deliver });
   }
 
   #takesUrgent(id: ConversationId, least: CrowdSizes): boolean {
@@ -216,5 +239,7 @@ export class DeferredEvents {
     this.#urgent -= delivered.filter(({ subject }) => subject === null).length;
     this.#first = end;
     if (this.#events.length > 0) this.#beginRound();
+    this.#peopleInRound = 0;
+    this.#admitPeople();
   }
 }

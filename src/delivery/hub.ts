@@ -120,6 +120,12 @@ export class Hub {
 
   /** False if the event is not deferred. The account that caused it gets it at once. */
   #defer(event: ChatEvent, least = crowdReaders): boolean {
+    if (event.kind === 'changed' && event.change.what === 'person') {
+      const { change } = event;
+      const isDeferred = this.#deferred.deferPerson(change, least);
+      if (isDeferred) this.#notifyAccount(change.account, (own) => own.changed(change));
+      return isDeferred;
+    }
     const by = this.#deferred.defer(event, least);
     if (by !== null) this.#notifyAccount(by, (own) => this.#deferred.deliverTo(own));
     return by !== null;

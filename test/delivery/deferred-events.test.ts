@@ -1,5 +1,10 @@
 import t from 'tap';
-import { crowdReaders, maxDeferredEvents, maxSlowEvents } from '../../src/delivery/deferred-events.ts';
+import {
+  crowdReaders,
+  maxDeferredEvents,
+  maxSlowEvents,
+  peoplePerRound,
+} from '../../src/delivery/deferred-events.ts';
 import { Outbox } from '../../src/delivery/outbox.ts';
 import type { AmendmentPush } from '../../src/delivery/ports.ts';
 import { textOf, textTo } from '../chat/support/world.ts';
@@ -105,15 +110,35 @@ t.test('deferred events: the members of a crowded group get its newest pins and 
 });
 
 t.test('deferred events: a pin that cannot be deferred does not overtake one that is', async (t) => {
-  const { world, ann, bob, message, settled, readers } = await announced(crowdReaders.notices);
+  const { world, ann, message, react, settled, readers } = await announced(crowdReaders.notices);
   world.append(ann, { kind: 'pin', message, pinned: true });
-  for (let count = 1; count < maxDeferredEvents.all; count++)
-    world.append(bob, { kind: 'set-status', text: `${count}` });
+  for (let count = 1; count < maxDeferredEvents.all; count++) react('a', count % 2 === 1);
   world.append(ann, { kind: 'pin', message, pinned: false });
   await settled();
   await world.clock.advance(roundMs);
-  t.same(readers.cleo, ['pin', 'person', 'unpin']);
+  t.same(readers.cleo, ['pin', 'a', 'unpin']);
 });
+
+t.test(
+  'deferred events: any number of statuses delays no message, and all arrive in later rounds',
+  async (t) => {
+    const { world, ann, bob, readers } = await announced(crowdReaders.notices);
+    const people = 3 * peoplePerRound;
+    for (let at = 0; at < people; at++)
+      world.append(world.engine.machine.accountByName(`absent${at}`)?.id ?? 0, {
+        kind: 'set-status',
+        text: 'a',
+      });
+    for (let at = 0; at < maxDeferredEvents.all; at++)
+      world.append(bob, { kind: 'set-status', text: `${at}` });
+    world.append(ann, textTo('cleo', 'direct'));
+    world.apply();
+    t.equal(readers.cleo.indexOf('direct'), peoplePerRound);
+    t.equal(readers.bob.length, maxDeferredEvents.all, 'their author at once');
+    await world.clock.advance(6 * roundMs);
+    t.equal(readers.cleo.filter((seen) => seen === 'person').length, people + 1);
+  },
+);
 
 t.test('deferred events: somebody outside the group gets none of its reactions', async (t) => {
   const { world, react, settled, listen } = await announced(crowdReaders.notices);
