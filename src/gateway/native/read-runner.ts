@@ -9,7 +9,7 @@ import { type Connection, replyInPages } from './paged-replies.ts';
 
 export const readsAtOnce = 16;
 /** These cost next to nothing, or wait for another server under a limit of their own. */
-const unlimited: ReadonlySet<QueryRequest['op']> = new Set(['typing', 'watch', 'preview']);
+const unlimited: ReadonlySet<QueryRequest['op']> = new Set(['typing', 'preview']);
 
 /**
  * Answers the reads of one connection a few at a time, and only as fast as the client takes the replies. They wait after their barrier, so
@@ -19,6 +19,8 @@ export class ReadRunner {
   readonly #dependencies: NativeDependencies;
   readonly #connection: Connection;
   readonly #running = new Semaphore(readsAtOnce, limits.inFlightPerSession);
+  /** Resolves a turn after the last `watch` began. */
+  #watched: Promise<void> | null = null;
 
   constructor(dependencies: NativeDependencies, connection: Connection) {
     this.#dependencies = dependencies;
@@ -31,6 +33,7 @@ export class ReadRunner {
     let isRunning = false;
     const waitForSlot = async (): Promise<void> => {
       if (unlimited.has(request.op)) return;
+      if (request.op === 'watch') return this.#waitForEarlierWatch();
       await this.#running.acquire();
       isRunning = true;
       if (writer.lags) await writer.drained();
@@ -40,5 +43,15 @@ export class ReadRunner {
       await replyInPages(this.#dependencies, this.#connection, request, waitForSlot, finish);
     else finish(await this.#dependencies.service.execute(context, request, null, waitForSlot));
     if (isRunning) this.#running.release();
+  }
+
+  /** Each is followed by the list of all who are online. */
+  #waitForEarlierWatch(): Promise<void> {
+    const { writer } = this.#connection;
+    const begun = Promise.resolve(this.#watched).then(async () => {
+      if (writer.lags) await writer.drained();
+    });
+    this.#watched = begun.then(() => new Promise((resolve) => this.#dependencies.turn(resolve)));
+    return begun;
   }
 }

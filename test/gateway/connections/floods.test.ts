@@ -6,7 +6,7 @@ import { WebSocket } from 'ws';
 import { framesAtOnce } from '../../../src/gateway/connections/paced-web-socket.ts';
 import { linesAtOnce } from '../../../src/gateway/lines/line-connection.ts';
 import { startNodes, type TestNode } from '../../harness/gateway.ts';
-import { newSession } from '../../harness/native-client.ts';
+import { NativeClient, newSession } from '../../harness/native-client.ts';
 
 const { nodes, stop } = await startNodes(1, {}, {}, [{ dialect: 'slash', port: 0, dialBack: false }]);
 t.teardown(stop);
@@ -64,4 +64,11 @@ t.test('floods: control frames count too, also on a listener', async (t) => {
   flood(() => socket.pong());
   socket.ping();
   t.ok((await turnsUntil(once(socket, 'pong'))) >= count / framesAtOnce);
+});
+
+t.test('floods: repeated requests for the list of who is online take a turn each', async (t) => {
+  const client = await NativeClient.join(node.httpPort, 'ann');
+  const requests = Array.from({ length: 100 }, (_, q) => ({ op: 'watch', q }));
+  client.send(requests);
+  t.ok((await turnsUntil(client.next(({ q, ok }) => q === 99 && ok === true))) >= requests.length);
 });
