@@ -1,5 +1,6 @@
 /** Runs the examples of `docs/proxies.md`, with other names and ports, in front of three nodes. */
 import { spawn, spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
@@ -108,6 +109,8 @@ interface Answer {
 interface Call {
   readonly body?: Uint8Array | object;
   readonly token?: string;
+  /** Appears in the log of each node that is asked. */
+  readonly id?: string;
 }
 
 class Visitor {
@@ -118,12 +121,13 @@ class Visitor {
     this.connection = { host: '127.0.0.1', port, ca, localAddress, servername: '' };
   }
 
-  ask(method: string, path: string, { body, token }: Call = {}): Promise<Answer> {
+  ask(method: string, path: string, { body, token, id = randomUUID() }: Call = {}): Promise<Answer> {
     const isBinary = body instanceof Uint8Array;
     const content = body === undefined || isBinary ? body : Buffer.from(JSON.stringify(body));
     const headers = {
       origin,
       accept: 'text/html',
+      'x-request-id': id,
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       ...(content === undefined
         ? {}
@@ -160,6 +164,7 @@ async function useAsBrowser(t: Test, port: number, user: keyof typeof addresses)
   const [, script = '/missing'] = /src="(\/assets\/[^"]+\.js)"/.exec(html) ?? [];
   t.equal(await visitor.statusOf(script), 200, 'the page and its script load');
   t.match(html, `name="conclave-proxies" content="${origin}"`, 'the page can tell that it is behind a proxy');
+  await findAssetsOfOtherVersion(visitor);
 
   const account = { user, password: 'correct horse battery' };
   t.equal((await visitor.ask('POST', '/api/v1/accounts', { body: account })).status, 201, 'registration');
@@ -186,6 +191,24 @@ async function useAsBrowser(t: Test, port: number, user: keyof typeof addresses)
     await until('the API answers', patienceMs, async () => {
       return (await visitor.ask('GET', '/api/v1/account', { token })).status === 200;
     });
+  });
+}
+
+/** During an upgrade, only the node that served a page may have its scripts. */
+async function findAssetsOfOtherVersion(visitor: Visitor): Promise<void> {
+  const nodesAskedFor = async (path: string): Promise<() => number[]> => {
+    const id = randomUUID();
+    await visitor.ask('GET', path, { id });
+    const asked = () =>
+      cluster.runningIds.filter((node) => cluster.process(node).output.some((line) => line.includes(id)));
+    await until('a node logs the request', patienceMs, () => asked().length > 0);
+    return asked;
+  };
+  const askOften = (path: string) => Promise.all(Array.from({ length: 8 }, () => nodesAskedFor(path)));
+  await until('each script is sought on every node that serves pages', patienceMs, async () => {
+    const scripts = await askOften('/assets/other.js');
+    const pageNodes = (await askOften('/')).flatMap((asked) => asked());
+    return scripts.every((asked) => pageNodes.every((node) => asked().includes(node)));
   });
 }
 
