@@ -4,6 +4,7 @@ import { type Static, Type } from '@sinclair/typebox';
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { CodedError, errorTable } from '../../base/errors.ts';
 import { closed } from '../../protocol/operations/schemas.ts';
+import { paceClosing } from '../connections/paced-closing.ts';
 import { splitTlsWrites } from '../connections/tls-writes.ts';
 import { describe } from '../http/operation.ts';
 import { retrySecondsOf } from '../http/problems.ts';
@@ -76,6 +77,7 @@ export function addEvents(scope: FastifyInstance, { authenticator }: Resources, 
         if (value !== undefined) reply.raw.setHeader(name, value);
       }
       splitTlsWrites(request.raw.socket);
+      paceClosing(request.raw.socket);
       streams.open(new SseWire(reply.raw), admission);
     },
     wsHandler: (socket, request) => {
