@@ -59,8 +59,8 @@ export class DeliveryLeases {
     });
   }
 
-  announce(device: Device, index: number, endMs: number): void {
-    this.#outgoing.add({ ...device, index, endMs });
+  announce({ account, device }: Device, index: number, endMs: number): void {
+    this.#outgoing.add({ account, device, index, endMs });
   }
 
   revoke(device: Device): void {
@@ -85,8 +85,10 @@ export class DeliveryLeases {
 
   async #broadcast(batch: readonly Lease[]): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
-    const leases = batch.map(({ endMs, ...cursor }) => ({
-      ...cursor,
+    const leases = batch.map(({ account, device, index, endMs }) => ({
+      account,
+      device,
+      index,
       remainingMs: Math.floor(endMs - nowMs),
     }));
     this.#presence.announceNote({ node: this.#node, leases } satisfies Note);
@@ -97,10 +99,10 @@ export class DeliveryLeases {
     const nowMs = this.#clock.monotonicMs();
     const known = this.#received.get(node) ?? new Map<string, Lease>();
     this.#received.set(node, known);
-    for (const { remainingMs, ...cursor } of leases) {
-      const key = deviceKey(cursor);
+    for (const { account, device, index, remainingMs } of leases) {
+      const key = deviceKey({ account, device });
       known.delete(key);
-      known.set(key, { ...cursor, endMs: nowMs + remainingMs });
+      known.set(key, { account, device, index, endMs: nowMs + remainingMs });
     }
     for (const [key, { endMs }] of known) {
       if (endMs > nowMs) break;

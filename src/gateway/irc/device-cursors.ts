@@ -51,8 +51,8 @@ export class DeviceCursors extends Coalescer<DeviceCursor> {
     );
   }
 
-  advance(device: Device, index: number): void {
-    if (supportsIrcFields(this.#view)) this.add({ ...device, index });
+  advance({ account, device }: Device, index: number): void {
+    if (supportsIrcFields(this.#view)) this.add({ account, device, index });
   }
 
   /** The log index up to which failed nodes have sent messages to the device; 0 if none has. */

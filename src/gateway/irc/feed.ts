@@ -219,7 +219,7 @@ export class Feed implements Sink {
       return output.format(this.#linesOf(event));
     }
     // Readers with the same capabilities share the text of a channel's message.
-    const capabilities = formCapabilities.filter((name) => output.has(name));
+    const capabilities = formCapabilities.reduce((bits, name) => 2 * bits + Number(output.has(name)), 0);
     const form = `irc ${this.#channels.targetOf(event.message.conversation)} ${capabilities}`;
     event.forms[form] ??= output.format(this.#linesOf(event));
     return event.forms[form];
