@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { limits } from '../../base/limits.ts';
 import { LineSplitter } from '../../protocol/lines.ts';
+import { FlushQueue } from '../native/flush-queue.ts';
 import type { LineReader, LineTransport, Taken } from './line-connection.ts';
 import { WriteProgress } from './write-progress.ts';
 
@@ -12,7 +13,10 @@ interface Batch {
 /** A chunk may hold tens of thousands of lines. It is split in slices, and only until the reader pauses. */
 const sliceBytes = 1_024;
 
-/** Lines over TCP. What one turn of the event loop writes leaves in one write. */
+/** For all ports, since they share the event loop. */
+const flushes = new FlushQueue(setImmediate);
+
+/** Lines over TCP. What is written until the connection's turn, or until `drained` or `end`, leaves in one write. */
 export class SocketLines implements LineTransport {
   readonly address: string | null;
   readonly #socket: Socket;
@@ -63,11 +67,17 @@ export class SocketLines implements LineTransport {
     if (taken !== undefined) this.#batch.taken.push(taken);
     if (this.#scheduled) return;
     this.#scheduled = true;
-    setImmediate(() => this.#flush());
+    flushes.add(this, false);
+  }
+
+  /** For the queue. */
+  flush(): void {
+    this.#scheduled = false;
+    this.#send();
   }
 
   async drained(): Promise<boolean> {
-    this.#flush();
+    this.#send();
     if (this.#socket.writableNeedDrain) await new Promise<void>((resolve) => this.#drained.push(resolve));
     return !this.#socket.destroyed;
   }
@@ -92,7 +102,7 @@ export class SocketLines implements LineTransport {
   }
 
   end(): void {
-    this.#flush();
+    this.#send();
     this.#socket.end();
   }
 
@@ -104,8 +114,7 @@ export class SocketLines implements LineTransport {
     return !this.#socket.destroyed && !this.#socket.writableEnded;
   }
 
-  #flush(): void {
-    this.#scheduled = false;
+  #send(): void {
     const { parts, taken } = this.#batch;
     if (parts.length === 0 && taken.length === 0) return;
     this.#batch = { parts: [], taken: [] };

@@ -1,8 +1,10 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import t from 'tap';
 import { LineConnection } from '../../../src/gateway/lines/line-connection.ts';
 import { SocketLines } from '../../../src/gateway/lines/socket-lines.ts';
+import { flushesPerTurn } from '../../../src/gateway/native/flush-queue.ts';
 import { until } from '../../harness/until.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
 
@@ -33,5 +35,24 @@ t.test(
     await clock.advance(40_000);
     t.ok(socket.destroyed);
     await connection.closed;
+  },
+);
+
+t.test(
+  'line connection: a crowd is written to over several turns, and a reply does not wait for it',
+  async (t) => {
+    const writes: string[] = [];
+    const write = (chunk: Buffer): void => void writes.push(String(chunk));
+    const crowd = Array.from(
+      { length: 2 * flushesPerTurn },
+      () => new SocketLines(new Duplex({ write }) as Socket),
+    );
+    for (const lines of crowd) lines.write('news\n');
+    await nextTurn();
+    t.ok(writes.length <= flushesPerTurn);
+    crowd.at(-1)?.write('reply\n');
+    await crowd.at(-1)?.drained();
+    t.equal(writes.at(-1), 'news\nreply\n');
+    await until('all have the news', 5_000, () => writes.length === crowd.length);
   },
 );
