@@ -6,10 +6,10 @@ import { throttled } from '../files/throttle.ts';
 
 export const uploadsAtOnce = 8;
 export const largeUploadBytes = 256 * KIB;
-/** Takes a few milliseconds to translate at most. */
+/** Posts up to this size are translated without waiting. */
 export const smallPostBytes = 8 * KIB;
 
-/** Bounds the memory and the time that large posts to webhooks take together. They wait, since GitHub does not repeat a refused one. */
+/** Limits how many large posts to webhooks are read and translated at once. Others wait, since GitHub does not repeat a refused one. */
 export class LargePosts {
   readonly #clock: Pick<Clock, 'after' | 'monotonicMs'>;
   readonly #uploads = new Semaphore(uploadsAtOnce, limits.httpConnections);

@@ -20,9 +20,9 @@ function currentTurn(): number {
 }
 
 /**
- * Continues in a later turn after 64 frames, or after fewer with 64 KiB. Node.js reads up to 2 MiB from a socket at once, and `ws` reports
+ * Continues in a later turn after 64 frames, or about 64 KiB of them. Node.js reads up to 2 MiB from a socket at once, and `ws` reports
  * all their frames before anything else runs. Its option `allowSynchronousEvents` would delay every frame, so this switches the option's
- * private field for single ones.
+ * private field only for the frame that has to wait.
  */
 export class PacedWebSocket extends WebSocket {
   #turn = 0;

@@ -38,7 +38,7 @@ export class Directory {
   readonly #online = new Map<AccountId, Timer | null>();
   /** Of those who are online and were listed. */
   readonly #names = new Map<AccountId, NamedAccount>();
-  /** Of those who are online. */
+  /** Online accounts with the mode `+i`. */
   readonly #invisible = new Set<AccountId>();
   readonly #unsubscribe: () => void;
   #peak = 0;

@@ -14,7 +14,7 @@ interface People {
 }
 
 export const partAccounts = 256;
-/** Lines are rounded down to a multiple of this, so that clients with different nicks share their texts. */
+/** The maximum size of a line is rounded down to a multiple of this, so that clients with different nicks share their texts. */
 const sizeStepBytes = 64;
 
 /** The names of everybody who is online, which each login gets. They are kept in parts, so that a change renews only one. */

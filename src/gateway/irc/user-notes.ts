@@ -35,7 +35,7 @@ const blank = { changedMs: 0, user: '', realName: '', away: '', quitReason: '', 
 
 export class UserNotes {
   readonly awayChanges = new Listeners<[account: AccountId]>();
-  /** Of `user` or `isInvisible`. */
+  /** An account's `user` or `isInvisible` has changed. */
   readonly listingChanges = new Listeners<[account: AccountId]>();
   readonly invitations = new Listeners<[invitation: Invitation]>();
   readonly #clock: Clock;

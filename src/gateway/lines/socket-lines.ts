@@ -70,7 +70,7 @@ export class SocketLines implements LineTransport {
     flushes.add(this, false);
   }
 
-  /** For the queue. */
+  /** Called by `flushes` when it is this connection's turn. */
   flush(): void {
     this.#scheduled = false;
     this.#send();
