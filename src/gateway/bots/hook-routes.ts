@@ -192,7 +192,7 @@ function addUrlPosts(
   for (const suffix of ['', '/', '/slack', '/github']) {
     scope.post<ByUrl>(`/hooks/:id/:token${suffix}`, options, async (request, reply) => {
       const { body = Buffer.alloc(0), headers, query, ip } = request;
-      const { payload, answersAsDiscord, text } = await posts.translate(body.length, async () => {
+      const { payload, answersAsDiscord, text } = await posts.translate(reply.raw, body.length, async () => {
         const read = await readPayload(body, headers['content-type']);
         return { payload: read, answersAsDiscord: isDiscord(read), text: translate(read, headers) };
       });

@@ -14,6 +14,7 @@ export class LargePosts {
   readonly #clock: Pick<Clock, 'after' | 'monotonicMs'>;
   readonly #uploads = new Semaphore(uploadsAtOnce, limits.httpConnections);
   readonly #translations = new Semaphore(1, limits.httpConnections);
+  readonly #translated = new WeakMap<ServerResponse, Promise<unknown>>();
 
   constructor(clock: Pick<Clock, 'after' | 'monotonicMs'>) {
     this.#clock = clock;
@@ -24,15 +25,27 @@ export class LargePosts {
     if (Number(headers['content-length']) < largeUploadBytes) return;
     await this.#uploads.acquire();
     if (response.destroyed) this.#uploads.release();
-    else response.once('close', () => this.#uploads.release());
+    else response.once('close', () => void this.#release(response));
+  }
+
+  /** A body stays in memory until it is translated, even if its sender has left. */
+  async #release(response: ServerResponse): Promise<void> {
+    await Promise.allSettled([this.#translated.get(response)]);
+    this.#uploads.release();
   }
 
   /** Large bodies go one at a time, each followed by a pause, also if it is refused. */
-  async translate<Result>(bytes: number, work: () => Promise<Result>): Promise<Result> {
+  async translate<Result>(
+    response: ServerResponse,
+    bytes: number,
+    work: () => Promise<Result>,
+  ): Promise<Result> {
     if (bytes <= smallPostBytes) return work();
-    const [outcome] = await this.#translations.run(() =>
+    const translated = this.#translations.run(() =>
       throttled(this.#clock, () => Promise.allSettled([work()])),
     );
+    this.#translated.set(response, translated);
+    const [outcome] = await translated;
     if (outcome.status === 'rejected') throw outcome.reason;
     return outcome.value;
   }

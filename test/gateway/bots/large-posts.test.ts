@@ -9,6 +9,8 @@ import {
 } from '../../../src/gateway/bots/large-posts.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
 
+const response = () => new EventEmitter() as ServerResponse;
+
 t.test('large posts: a few are read at once; small ones, and senders that left, take no place', async (t) => {
   const clock = new VirtualClock();
   const posts = new LargePosts(clock);
@@ -37,9 +39,26 @@ t.test('large posts: a translation is followed by a pause of its length, also a 
   const startMs = clock.monotonicMs();
   const now = async (): Promise<number> => clock.monotonicMs() - startMs;
   const fail = () => new Promise((_, reject) => clock.after(40, () => reject(new Error('no JSON'))));
-  const refused = t.rejects(posts.translate(smallPostBytes + 1, fail), /no JSON/);
-  const times = Promise.all([posts.translate(smallPostBytes + 1, now), posts.translate(smallPostBytes, now)]);
+  const refused = t.rejects(posts.translate(response(), smallPostBytes + 1, fail), /no JSON/);
+  const times = Promise.all([
+    posts.translate(response(), smallPostBytes + 1, now),
+    posts.translate(response(), smallPostBytes, now),
+  ]);
   await clock.advance(100);
   await refused;
   t.same(await times, [80, 0]);
+});
+
+t.test('large posts: one whose sender has left keeps its place until it is translated', async (t) => {
+  const clock = new VirtualClock();
+  const posts = new LargePosts(clock);
+  const startMs = clock.monotonicMs();
+  for (const post of Array.from({ length: uploadsAtOnce }, response)) {
+    await posts.admit({}, post);
+    void posts.translate(post, largeUploadBytes, () => new Promise<void>((done) => clock.after(40, done)));
+    post.emit('close');
+  }
+  const admittedMs = posts.admit({}, response()).then(() => clock.monotonicMs() - startMs);
+  await clock.advance(100);
+  t.equal(await admittedMs, 80);
 });
