@@ -35,7 +35,7 @@ const program: Program = {
     {
       name: 'warm-up',
       value: 'S',
-      help: 'unmeasured load at the start, while V8 optimizes (default 20)',
+      help: 'unmeasured load at the start, while V8 optimizes (default 20; 0 with --people)',
     },
     {
       name: 'fan-out',
@@ -88,7 +88,7 @@ const { numbers, json, mode, picture, crowd, crowdConfig } = readCommandLine(pro
     groups: args.integer('groups', 1, 20) ?? 1,
     rounds: args.integer('rounds', 1, 99) ?? 3,
     seconds: args.integer('seconds', 1, 3_600) ?? 5,
-    'warm-up': args.integer('warm-up', 0, 3_600) ?? 20,
+    'warm-up': args.integer('warm-up', 0, 3_600) ?? (args.text('people') === undefined ? 20 : 0),
     connections: args.integer('connections', 1, 64) ?? 4,
     bytes: args.integer('bytes', 1, 8_000) ?? 200,
   },
@@ -192,11 +192,9 @@ async function peersOnly(): Promise<number> {
 }
 
 async function peopleOnly(): Promise<number> {
+  const plan = { ...numbers, ...crowd, warmUpMs: 1_000 * numbers['warm-up'] };
   return printFacts(
-    await onCluster((cluster) => measureCrowd(cluster, { ...numbers, ...crowd }), {
-      tls: true,
-      config: crowdConfig,
-    }),
+    await onCluster((cluster) => measureCrowd(cluster, plan), { tls: true, config: crowdConfig }),
   );
 }
 
@@ -264,7 +262,7 @@ async function searchOnly(): Promise<number> {
   if (json) console.log(JSON.stringify(figures));
   else
     console.log(
-      `${figures.messages} messages, indexed at ${figures.indexedPerSecond} per second (the first at ${figures.emptyIndexedPerSecond})`,
+      `${figures.messages} messages, indexed at ${figures.indexedPerSecond} per second (the first at ${figures.emptyIndexedPerSecond}), with ${figures.memoryMib} MiB`,
     );
   return 0;
 }

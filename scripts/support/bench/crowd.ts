@@ -32,6 +32,8 @@ const recoveryMs = 60_000;
 export interface CrowdPlan {
   readonly people: number;
   readonly seconds: number;
+  /** Further unmeasured chat, after all writers have begun. */
+  readonly warmUpMs: number;
   readonly bytes: number;
   /** Groups of each person. Only one has messages. */
   readonly groups: number;
@@ -69,6 +71,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     await crowd.ask({ kind: 'collect-garbage' });
     await crowd.ask({ kind: 'write', bytes: plan.bytes, rampMs: count });
     await delay(count + settleMs);
+    await warmUp(crowd, plan.warmUpMs);
     const chat = await measureChat(crowd, pid, plan.seconds);
     const [notices] = await Promise.all([
       measureNotices(crowd, pid, plan.seconds, count),
@@ -102,6 +105,15 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     return { ...figures, ...failover };
   } finally {
     crowd.close();
+  }
+}
+
+/** Discards the latencies as they come: one large report would pause the clients just before the measurement. */
+async function warmUp(crowd: Crowd, durationMs: number): Promise<void> {
+  for (let leftMs = durationMs; leftMs > 0; leftMs -= settleMs) {
+    await crowd.ask({ kind: 'report' });
+    crowd.takeLatencies();
+    await delay(Math.min(leftMs, settleMs));
   }
 }
 

@@ -11,6 +11,7 @@ import { systemClock } from '../../../src/base/system-clock.ts';
 import { ChildIndex } from '../../../src/search/child-index.ts';
 import type { IndexQuestion, SearchDocument } from '../../../src/search/ports.ts';
 import { readWords } from '../../../src/search/words.ts';
+import { anonymousMemoryOf } from './footprint.ts';
 
 export interface SearchRow {
   readonly question: string;
@@ -24,6 +25,8 @@ export interface SearchFigures {
   /** In transactions of a node's size: the last messages, and the first. */
   readonly indexedPerSecond: number;
   readonly emptyIndexedPerSecond: number;
+  /** Of the index's process after the first messages, without mapped files. */
+  readonly memoryMib: number;
   readonly rows: readonly SearchRow[];
 }
 
@@ -49,6 +52,7 @@ export async function measureSearch(
     const random = seededRandom(1);
     const timed = Math.min(maxTimedMessages, messages >> 1);
     const emptyIndexedPerSecond = await fill(index, [0, timed], nodeBatch, random);
+    const memoryMib = Math.round(await anonymousMemoryOf(index.pid === null ? [] : [index.pid]));
     await fill(index, [timed, messages - timed], fillBatch, random);
     const indexedPerSecond = await fill(index, [messages - timed, messages], nodeBatch, random);
     const rows: SearchRow[] = [];
@@ -60,7 +64,7 @@ export async function measureSearch(
     const period = { sinceMs: 0, untilMs: (messages / 2) * messageEveryMs };
     const dated = await ask(index, 'a word in the older half', commonWord, random, { period });
     told(dated);
-    return { messages, indexedPerSecond, emptyIndexedPerSecond, rows: [...rows, dated] };
+    return { messages, indexedPerSecond, emptyIndexedPerSecond, memoryMib, rows: [...rows, dated] };
   } finally {
     await index.stop();
     await rm(root, { recursive: true, force: true });
