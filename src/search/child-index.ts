@@ -21,7 +21,7 @@ const answerTimeoutMs = 30_000;
 const idleMs = 60_000;
 /** Least time between the end of a child process and the start of the next. */
 const respawnMs = 2_000;
-/** Makes glibc return the memory in which V8 has compiled SQLite, which is most of the process's memory (mallopt(3)). */
+/** Makes glibc return the memory in which V8 has compiled SQLite, about half of the process's memory (mallopt(3)). */
 const env = { MALLOC_MMAP_THRESHOLD_: '16384' };
 
 /** The index in a child process of low priority. The process starts with the first request, ends after a minute without one, and starts again. */
