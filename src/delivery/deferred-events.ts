@@ -8,14 +8,16 @@ import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
-import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
+import type { DeliveryView } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
+import type { Subscriber } from './subscriber.ts';
+import { SupersedingList } from './superseding-list.ts';
 
 /** Minimum number of readers on the node, and of members in the conversation. `notices`: the events of a slow round. */
 export const crowdReaders = { notices: 512, messages: 2_048 };
 export type CrowdSizes = typeof crowdReaders;
 /** Further events are not deferred. */
-export const maxDeferredEvents = { all: 2_048, urgent: 256 };
+export const maxDeferredEvents = { all: 4_096, urgent: 256 };
 /** With more events the round is fast, so that it makes room before the limit is reached. */
 export const maxSlowEvents = 256;
 /** Further changes of people wait for later rounds. A calendar can set thousands of statuses at once, and each goes to every reader. */
@@ -25,39 +27,26 @@ export const handedPerTurn = 8_192;
 /** A step of a round ends after so many readers that got an event, or so many in all. A slow round pauses between steps. */
 const roundStep = { served: 32, visited: 256, pauseMs: 32 };
 
-export interface DeferredReader {
-  readonly account: AccountId;
-  message(push: Push): void;
-  amended(push: AmendmentPush): void;
-  changed(change: StateChange): void;
-  group(event: GroupEvent): void;
-}
-
 type PersonChange = StateChange & { readonly what: 'person' };
 
 interface DeferredEvent {
-  /** Null for an urgent event, which nothing supersedes. */
-  readonly subject: string | null;
-  /** A later event has the same subject. */
-  isSuperseded: boolean;
   concerns(account: AccountId): boolean;
-  deliver(reader: DeferredReader, isSuperseded: boolean): void;
+  deliver(reader: Subscriber, isSuperseded: boolean): void;
 }
 
 export class DeferredEvents {
   readonly #view: DeliveryView;
   readonly #turn: (action: () => void) => void;
   readonly #clock: Clock;
-  /** In log order. Events are numbered from 0; `#first` is the number of the first one here. */
-  readonly #events: DeferredEvent[] = [];
-  #first = 0;
+  /** In log order. Urgent events have no subject. */
+  readonly #events = new SupersedingList<DeferredEvent>();
   #urgent = 0;
   #handed = 0;
   /** For later rounds, one for each person: readers get the current state. Empty while there are no events. */
   readonly #waitingPeople = new Map<AccountId, PersonChange>();
   #peopleInRound = 0;
   /** Reader → number of the next event for it. */
-  readonly #readers = new Map<DeferredReader, number>();
+  readonly #readers = new Map<Subscriber, number>();
   #pause: Timer | null = null;
 
   constructor(view: DeliveryView, turn: (action: () => void) => void, clock: Clock) {
@@ -66,20 +55,16 @@ export class DeferredEvents {
     this.#clock = clock;
   }
 
-  get #end(): number {
-    return this.#first + this.#events.length;
-  }
-
   /** Counts the work of `deliverTo` and `deferGroupEvent`, in events for a reader. */
   get handed(): number {
     return this.#handed;
   }
 
-  subscribe(reader: DeferredReader): void {
-    this.#readers.set(reader, this.#end);
+  subscribe(reader: Subscriber): void {
+    this.#readers.set(reader, this.#events.end);
   }
 
-  unsubscribe(reader: DeferredReader): void {
+  unsubscribe(reader: Subscriber): void {
     this.#readers.delete(reader);
   }
 
@@ -100,13 +85,12 @@ export class DeferredEvents {
   }
 
   /** Stores the readers with the event, since the group may change or be deleted before delivery. False if it is not deferred. */
-  deferGroupEvent(event: GroupEvent, readers: readonly DeferredReader[], least: CrowdSizes): boolean {
+  deferGroupEvent(event: GroupEvent, readers: readonly Subscriber[], least: CrowdSizes): boolean {
     const isFull = this.#urgent >= maxDeferredEvents.urgent || this.#events.length >= maxDeferredEvents.all;
     if (isFull || readers.length < least.messages) return false;
     const accounts = new Set(readers.map(({ account }) => account));
     this.#handed += readers.length;
-    this.#add({
-      subject: null,
+    this.#add(null, {
       concerns: (account) => accounts.has(account),
       deliver: (reader) => reader.group(event),
     });
@@ -114,21 +98,22 @@ export class DeferredEvents {
   }
 
   /** Call it before giving the reader a later event: its cursor must not pass a deferred one. False if none concerned it. */
-  deliverTo(reader: DeferredReader): boolean {
+  deliverTo(reader: Subscriber): boolean {
     if (this.#events.length === 0) return false;
-    const next = this.#readers.get(reader) ?? this.#end;
-    if (next === this.#end) return false;
-    this.#readers.set(reader, this.#end);
-    this.#handed += this.#end - next;
-    const due = this.#events.slice(next - this.#first).filter((event) => event.concerns(reader.account));
-    for (const event of due) event.deliver(reader, event.isSuperseded);
+    const next = this.#readers.get(reader) ?? this.#events.end;
+    if (next === this.#events.end) return false;
+    this.#readers.set(reader, this.#events.end);
+    const unseen = reader.wantsEveryReaction ? this.#events.allFrom(next) : this.#events.newestFrom(next);
+    this.#handed += unseen.length;
+    const due = unseen.filter(({ event }) => event.concerns(reader.account));
+    for (const { event, isSuperseded } of due) event.deliver(reader, isSuperseded);
     return due.length > 0;
   }
 
   stop(): void {
     this.#pause?.cancel();
     this.#readers.clear();
-    this.#events.length = 0;
+    this.#events.removeBefore(this.#events.end);
     this.#waitingPeople.clear();
   }
 
@@ -136,8 +121,7 @@ export class DeferredEvents {
     const { conversation: id, sequence, from } = event.message;
     if (!this.#takesUrgent(id, least)) return null;
     const push = messagePushOf(this.#view, event);
-    this.#add({
-      subject: null,
+    this.#add(null, {
       concerns: (account) => {
         const conversation = this.#view.conversation(id);
         return conversation?.includes(account) === true && conversation.joinedBehind(account) < sequence;
@@ -153,11 +137,9 @@ export class DeferredEvents {
     if (!(isReaction ? this.isCrowded(id, least.notices) : this.#takesUrgent(id, least))) return null;
     const push = livePushOf(this.#view, event);
     if (push === null) return null;
-    const superseded = { isSuperseded: true, ...push } as const;
-    this.#add({
-      subject: isReaction ? `${id} ${sequence}` : null,
+    this.#add(isReaction ? `${id} ${sequence}` : null, {
       concerns: (account) => this.#view.conversation(id)?.includes(account) === true,
-      deliver: (reader, isSuperseded) => reader.amended(isSuperseded ? superseded : push),
+      deliver: (reader) => reader.amended(push),
     });
     return by;
   }
@@ -184,7 +166,7 @@ export class DeferredEvents {
     const deliver: DeferredEvent['deliver'] = (reader, isSuperseded) => {
       if (!isSuperseded) reader.changed(change);
     };
-    this.#add({ subject, concerns, deliver });
+    this.#add(subject, { concerns, deliver });
   }
 
   #takesUrgent(id: ConversationId, least: CrowdSizes): boolean {
@@ -200,27 +182,25 @@ export class DeferredEvents {
       : conversation?.kind === 'lobby';
   }
 
-  #add(event: Omit<DeferredEvent, 'isSuperseded'>): void {
-    if (event.subject === null) this.#urgent += 1;
-    else for (const earlier of this.#events) earlier.isSuperseded ||= earlier.subject === event.subject;
-    // With the spread first, V8 gives each event a hidden class of its own.
-    this.#events.push({ isSuperseded: false, ...event });
+  #add(subject: string | null, event: DeferredEvent): void {
+    if (subject === null) this.#urgent += 1;
+    this.#events.add(subject, event);
     // A round runs whenever there are events.
     if (this.#events.length === 1) this.#beginRound();
   }
 
   #beginRound(): void {
-    this.#scheduleStep(this.#readers.keys(), this.#end);
+    this.#scheduleStep(this.#readers.keys(), this.#events.end);
   }
 
   /** The round brings all readers to the event numbered `end`, or further. */
-  #scheduleStep(readers: Iterator<DeferredReader>, end: number): void {
+  #scheduleStep(readers: Iterator<Subscriber>, end: number): void {
     const step = (): void => this.#step(readers, end);
     if (this.#urgent > 0 || this.#events.length > maxSlowEvents) this.#turn(step);
     else this.#pause = this.#clock.after(roundStep.pauseMs, step);
   }
 
-  #step(readers: Iterator<DeferredReader>, end: number): void {
+  #step(readers: Iterator<Subscriber>, end: number): void {
     const mostHanded = this.#handed + handedPerTurn;
     for (let served = 0, visited = 0; served < roundStep.served && visited < roundStep.visited; visited++) {
       const next = readers.next();
@@ -235,9 +215,8 @@ export class DeferredEvents {
   }
 
   #endRound(end: number): void {
-    const delivered = this.#events.splice(0, end - this.#first);
+    const delivered = this.#events.removeBefore(end);
     this.#urgent -= delivered.filter(({ subject }) => subject === null).length;
-    this.#first = end;
     if (this.#events.length > 0) this.#beginRound();
     this.#peopleInRound = 0;
     this.#admitPeople();

@@ -111,14 +111,17 @@ export class Outbox implements Subscriber {
     return this.#position;
   }
 
+  get wantsEveryReaction(): boolean {
+    return this.#sink.wantsEveryReaction === true;
+  }
+
   message(push: Push): void {
     this.#accept(push);
   }
 
   amended(push: AmendmentPush): void {
-    const sink = this.#sink;
-    const isWanted = push.isSuperseded !== true || sink.wantsEveryReaction === true;
-    if (sink.amended !== undefined && isWanted) this.#accept(push);
+    const isWanted = push.isSuperseded !== true || this.wantsEveryReaction;
+    if (this.#sink.amended !== undefined && isWanted) this.#accept(push);
   }
 
   #accept(push: Push | AmendmentPush): void {

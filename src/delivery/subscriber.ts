@@ -6,6 +6,8 @@ import type { AmendmentPush, Push } from './ports.ts';
 /** Receives the events of one account. Methods must not throw; each may end the subscription. */
 export interface Subscriber {
   readonly account: AccountId;
+  /** See `Sink`. */
+  readonly wantsEveryReaction?: boolean;
   message(push: Push): void;
   amended(push: AmendmentPush): void;
   /**

@@ -177,6 +177,19 @@ t.test('deferred events: a burst delays no message, and makes the round fast', a
   t.same(last, ['a']);
 });
 
+t.test('deferred events: superseded reactions do not make a round longer', async (t) => {
+  const { world, ann, message, listen, readers } = await announced(crowdReaders.messages);
+  await world.clock.advance(fastRoundMs);
+  const last = listen(world.engine.machine.accountByName('absent0')?.id ?? 0);
+  await world.clock.advance(1);
+  const count = maxDeferredEvents.all - 1;
+  for (let at = 0; at < count; at++)
+    world.append(ann, { kind: 'react', message, reaction: 'a', present: at % 2 === 0 });
+  world.apply();
+  await world.clock.advance(fastRoundMs);
+  t.same([last, readers.irc.length], [['a'], count]);
+});
+
 t.test('deferred events: those above the limit come in order, and later ones wait again', async (t) => {
   const { world, ann, react, settled, readers } = await announced(crowdReaders.notices);
   for (let at = 0; at < maxDeferredEvents.all; at++) react('a', at % 2 === 0);
