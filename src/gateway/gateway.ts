@@ -209,6 +209,7 @@ export class Gateway {
   #buildHttp(): ReturnType<typeof buildHttp> {
     const { config, logger } = this.#options;
     const operators = createOperatorServices(this.#options, {
+      presence: this.#edge.delivery.presence,
       service: this.#edge.service,
       hasher: this.#hasher,
       clusterView: this.#clusterView,

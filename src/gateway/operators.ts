@@ -4,9 +4,11 @@ import type { OperatorServices } from './http-port.ts';
 import type { AuditLog } from './operations/audit-log.ts';
 import type { ClusterView } from './operations/cluster-view.ts';
 import { OperatorAuthenticator } from './operations/operator-authenticator.ts';
+import type { PresenceView } from './reads/conversation-reads.ts';
 import type { Service } from './requests/service.ts';
 import type { Hasher } from './secrets/hasher.ts';
 import { Exporter } from './transfer/exporter.ts';
+import { ImportPacer } from './transfer/import-pacer.ts';
 import { Importer } from './transfer/importer.ts';
 import { Inventory } from './transfer/inventory.ts';
 
@@ -15,12 +17,13 @@ interface GatewayParts {
   readonly hasher: Hasher;
   readonly clusterView: ClusterView;
   readonly auditLog: AuditLog;
+  readonly presence: PresenceView;
 }
 
 /** Null without a cluster key. */
 export function createOperatorServices(
   options: GatewayOptions,
-  { service, hasher, clusterView, auditLog }: GatewayParts,
+  { service, hasher, clusterView, auditLog, presence }: GatewayParts,
 ): OperatorServices | null {
   const { operatorKey: key, node, clock, engine, config, view, store, files, logger, killSelf } = options;
   if (key === undefined) return null;
@@ -30,18 +33,20 @@ export function createOperatorServices(
     names: config.names,
     keepDays: config.messages.keepDays ?? null,
   });
+  const importer = new Importer({
+    hasher,
+    proposeOwn: (command) => service.proposeOwn(command, 'import'),
+    files,
+    inventory,
+  });
   return {
     authenticator: new OperatorAuthenticator({ key, node, clock }),
     auditLog,
     members: { engine, loopbackOnly: isDemonstration },
     accounts: service.administration,
     transfer: {
-      importer: new Importer({
-        hasher,
-        proposeOwn: (command) => service.proposeOwn(command, 'import'),
-        files,
-        inventory,
-      }),
+      importer,
+      pacer: new ImportPacer({ importer, view, presence, clock }),
       inventory,
       newExporter: (withFiles) => new Exporter(view, store, withFiles ? files.reader : null, clock),
       barrier,

@@ -32,7 +32,9 @@ export async function importChat(args: Arguments, operands: readonly string[]): 
   const [choices, invitations] = [await choicesOf(args), new Invitations(args)];
   const reader = args.has('json-database') ? messenger : args.has('mysql-dump') ? sql : undefined;
   try {
-    const target = isDry ? await dryTarget(args, observer) : new ClusterTarget(await operatorClient(args));
+    const target = isDry
+      ? await dryTarget(args, observer)
+      : new ClusterTarget(await operatorClient(args), (cause) => observer.slowedDown(cause));
     const unclaimed = await withInput(args, operands, (input) =>
       runImport({ input, reader, times, choices, target, report, observer }),
     );

@@ -22,6 +22,7 @@ export class ImportOutput implements ImportObserver {
   readonly #report: Report;
   readonly #times: TimeReader;
   readonly #isJson: boolean;
+  readonly #shownCauses = new Set<string>();
   #shownMs = systemClock.monotonicMs();
 
   constructor(report: Report, times: TimeReader, isJson: boolean) {
@@ -56,6 +57,14 @@ export class ImportOutput implements ImportObserver {
       stderr.write(
         `\r\x1b[K${total === null ? text : formatRemaining(text, total - done, total, (stderr.columns || 80) - 1)}`,
       );
+  }
+
+  /** Shows each cause once. */
+  slowedDown(cause: string): void {
+    if (this.#shownCauses.has(cause)) return;
+    this.#shownCauses.add(cause);
+    this.clear();
+    console.error(`The import continues more slowly. The node says: ${cause}`);
   }
 
   say(text: string): void {

@@ -51,6 +51,7 @@ export class RecordQueue {
       }
       batch = batch.slice(settled);
       if (batch.length === 0) return;
+      if (settled > 0) attempt = 1;
       if (attempt === maxAttempts) throw stalled(answers[settled]);
       await this.#target.pause(attempt);
     }

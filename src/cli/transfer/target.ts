@@ -35,10 +35,12 @@ const pauseMs = 100;
 
 export class ClusterTarget implements Target {
   readonly #client: OperatorClient;
+  readonly #onBusy: ((cause: string) => void) | undefined;
   #wasReached = false;
 
-  constructor(client: OperatorClient) {
+  constructor(client: OperatorClient, onBusy?: (cause: string) => void) {
     this.#client = client;
+    this.#onBusy = onBusy;
   }
 
   async directory(): Promise<readonly DirectoryLine[]> {
@@ -65,10 +67,13 @@ export class ClusterTarget implements Target {
   }
 
   async send(records: readonly WireRecord[]): Promise<readonly ImportAnswer[]> {
-    const answer = await this.#ask({ method: 'POST', path: '/admin/import', body: { records } });
+    const answer = await this.#ask({ method: 'POST', path: '/admin/import?paced=yes', body: { records } });
     if (answer.kind === 'unknown') return records.map(() => ({ kind: 'unknown' }));
     if (answer.kind !== 'done') throw new ImportStopped(answer);
-    return listOf(Reflect.get(Object(answer.value), 'answers'), records.length);
+    const answers = listOf<ImportAnswer>(Reflect.get(Object(answer.value), 'answers'), records.length);
+    const last = answers.at(-1);
+    if (last?.kind === 'refused' && last.code === 'BUSY') this.#onBusy?.(last.text);
+    return answers;
   }
 
   pause(attempt: number): Promise<void> {

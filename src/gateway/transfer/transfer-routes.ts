@@ -8,11 +8,13 @@ import { encodeJsonLines } from '../../base/json-lines.ts';
 import { MIB } from '../../base/limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Exporter } from './exporter.ts';
+import type { ImportPacer } from './import-pacer.ts';
 import type { Importer } from './importer.ts';
 import type { Inventory } from './inventory.ts';
 
 export interface TransferRoutesOptions {
   readonly importer: Importer;
+  readonly pacer: ImportPacer;
   readonly inventory: Inventory;
   readonly newExporter: (withFiles: boolean) => Exporter;
   readonly barrier: () => Promise<void>;
@@ -29,6 +31,8 @@ const exportQuery = Type.Object({
 const historyQuery = Type.Object({
   conversations: Type.String({ pattern: '^[\\w:]+~\\d{1,15}(?:,[\\w:]+~\\d{1,15})*$' }),
 });
+/** `paced`: the sender repeats records that are refused as BUSY. Older commands do not. */
+const importQuery = Type.Object({ paced: Type.Optional(Type.Literal('yes')) });
 /** The importer checks the fields of each record. */
 const importBody = Type.Object(
   { records: Type.Array(Type.Object({}), { maxItems: recordsMax }) },
@@ -36,13 +40,17 @@ const importBody = Type.Object(
 );
 
 export function addTransferRoutes(scope: FastifyInstance, options: TransferRoutesOptions): void {
-  const { importer, inventory, newExporter, barrier, logger } = options;
+  const { importer, pacer, inventory, newExporter, barrier, logger } = options;
   const importAction = () => ({ action: 'import', subject: '', joins: true });
   const exportAction = () => ({ action: 'export', subject: '' });
-  scope.post<{ Body: Static<typeof importBody> }>(
+  scope.post<{ Body: Static<typeof importBody>; Querystring: Static<typeof importQuery> }>(
     '/admin/import',
-    { schema: { body: importBody }, bodyLimit: 2 * MIB, config: { actionOf: importAction } },
-    async ({ body }) => ({ answers: await importer.run(body.records) }),
+    {
+      schema: { body: importBody, querystring: importQuery },
+      bodyLimit: 2 * MIB,
+      config: { actionOf: importAction },
+    },
+    async ({ body, query }) => ({ answers: await (query.paced ? pacer : importer).run(body.records) }),
   );
   const sendLines = (reply: FastifyReply, lines: Lines): FastifyReply => {
     // Buffers by bytes rather than lines, which hold up to half a megabyte.
