@@ -9,6 +9,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
 import { silentLogger } from '../base/logger.ts';
+import { keepAtExit, removeAtExit } from '../base/temporary-paths.ts';
 import { ChatMachine } from '../chat/machine.ts';
 import { survivesRestore } from '../chat/rows/row-codec.ts';
 import { ChunkStore } from '../files/chunk-store.ts';
@@ -84,6 +85,7 @@ export class Restorer implements BackupSink {
     }
     const parent = nodeDisk(dirname(root));
     await parent.remove(basename(stagingOf(root)));
+    removeAtExit(stagingOf(root));
     const disk = nodeDisk(stagingOf(root));
     const data = await openDataDirectory({ root: stagingOf(root), disk, clock, cluster, node, random53 });
     const chunks = await ChunkStore.open({ disk, hasFreeSpace: async () => true, onLost: () => undefined });
@@ -116,6 +118,8 @@ export class Restorer implements BackupSink {
     await log.seal();
     await store.close();
     await copyOwner(this.#staging);
+    // Otherwise a directory that is being removed could get the final name.
+    keepAtExit(this.#staging);
     await rename(this.#staging, root).catch((error: unknown) => {
       throw new CodedError('DATA_FOREIGN', `${root} is no longer empty, or is a mount point.`, {
         cause: error,
@@ -130,6 +134,7 @@ export class Restorer implements BackupSink {
     await this.#data.log.close();
     await this.#data.store.close();
     await nodeDisk(dirname(this.#staging)).remove(basename(this.#staging));
+    keepAtExit(this.#staging);
   }
 
   #convert(item: Item): Item | null {

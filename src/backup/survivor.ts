@@ -9,6 +9,7 @@ import type { Clock } from '../base/clock.ts';
 import { codedDisk } from '../base/coded-disk.ts';
 import { CodedError } from '../base/errors.ts';
 import { errorCodeOf } from '../base/system-error.ts';
+import { keepAtExit, removeAtExit } from '../base/temporary-paths.ts';
 import { ChatMachine } from '../chat/machine.ts';
 import { pathOf } from '../files/chunk-store.ts';
 import { addressOf } from '../files/digest.ts';
@@ -48,9 +49,11 @@ export async function openSurvivor(root: string, clock: Clock, scratch?: string)
       await data?.store.close();
     } finally {
       await remove(copy);
+      keepAtExit(copy);
     }
   };
   await remove(copy);
+  removeAtExit(copy);
   try {
     await makeWorkingCopy(root, copy);
     data = await openCopy({ root: copy, disk: nodeDisk(copy), clock, ...owner, random53: () => 0 });

@@ -89,6 +89,11 @@ async function backupInto(args: Arguments, directory: string): Promise<number> {
 }
 
 async function writeBackup(args: Arguments, target: string): Promise<number> {
+  if (target === standard && process.stdout.isTTY)
+    throw new CodedError(
+      'USAGE',
+      'a backup cannot be written to a terminal: name a file, or redirect the output',
+    );
   const place = secretPlace(args);
   const { head, find, made } = await createSecret(place);
   if (made)
@@ -228,6 +233,11 @@ async function readBackup(
 }
 
 async function source(file: string): Promise<{ bytes: AsyncIterable<Uint8Array>; total: number | null }> {
+  if (file === standard && process.stdin.isTTY)
+    throw new CodedError(
+      'USAGE',
+      'a backup cannot be read from a terminal: name a file, or redirect the input',
+    );
   if (file === standard) return { bytes: process.stdin, total: null };
   const found = await stat(file).catch((error: unknown) => {
     throw new CodedError('USAGE', `${file} cannot be read: ${errorCodeOf(error)}`, { cause: error });

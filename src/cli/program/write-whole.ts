@@ -3,6 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
 import { syncParent } from '../../base/sync-parent.ts';
 import { errorCodeOf, isFileError } from '../../base/system-error.ts';
+import { keepAtExit, removeAtExit } from '../../base/temporary-paths.ts';
 
 /** Readable by the owner only. The file gets its name after an fsync. */
 export async function writeWhole(
@@ -14,6 +15,7 @@ export async function writeWhole(
   try {
     // An existing file would keep its mode, or may be a link.
     await rm(part, { force: true });
+    removeAtExit(part);
     // A stream would open it later, perhaps after an early failure has removed it.
     const handle = await open(part, 'wx', 0o600);
     try {
@@ -31,6 +33,8 @@ export async function writeWhole(
     if (isFileError(error))
       throw new CodedError('USAGE', `${file} cannot be written: ${errorCodeOf(error)}`, { cause: error });
     throw error;
+  } finally {
+    keepAtExit(part);
   }
 }
 

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
+import { keepAtExit, removeAtExit } from '../../base/temporary-paths.ts';
 import { decodeText } from '../../base/text-decoding.ts';
 import { membersOf, operatorClient, printFailure } from '../cluster/operator-command.ts';
 import type { Arguments } from '../program/arguments.ts';
@@ -21,7 +22,6 @@ import type { Choices } from './writer/job.ts';
 import { NameOverrides } from './writer/names.ts';
 
 const advice = 'the same command continues the import';
-const exitInterrupted = 130;
 
 export async function importChat(args: Arguments, operands: readonly string[]): Promise<number> {
   if (operands.length === 0) throw new CodedError('USAGE', 'import needs a file name');
@@ -84,7 +84,6 @@ async function dryTarget(args: Arguments, output: ImportOutput): Promise<Target>
   return new DryTarget(null);
 }
 
-/** The scratch directory holds private messages, so it is also removed after a signal. */
 async function withInput<Result>(
   args: Arguments,
   paths: readonly string[],
@@ -96,17 +95,7 @@ async function withInput<Result>(
     encoding: args.text('encoding'),
     withFiles: !args.has('without-files'),
   });
-  const remove = (): void => rmSync(scratch, { recursive: true, force: true });
-  const interrupt = (): never => {
-    console.error(`\nInterrupted: ${advice}.`);
-    process.exit(exitInterrupted);
-  };
-  const listeners = [
-    ['SIGINT', interrupt],
-    ['SIGTERM', interrupt],
-    ['exit', remove],
-  ] as const;
-  for (const [event, listener] of listeners) process.once(event, listener);
+  removeAtExit(scratch, `Interrupted: ${advice}.`);
   try {
     for (const path of paths) {
       // The messenger's menu expected the name without `.json`.
@@ -115,7 +104,7 @@ async function withInput<Result>(
     }
     return await use(input);
   } finally {
-    for (const [event, listener] of listeners) process.off(event, listener);
-    remove();
+    rmSync(scratch, { recursive: true, force: true });
+    keepAtExit(scratch);
   }
 }

@@ -1,0 +1,48 @@
+/** Removes the unfinished work of a command that is interrupted: it can be large, and can hold private messages. Not for nodes. */
+import { rmSync } from 'node:fs';
+import { errorCodeOf } from './system-error.ts';
+
+/** SIGHUP: the terminal or the SSH connection has closed. */
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const exitInterrupted = 130;
+/** Other threads may still add files. */
+const removeAttempts = 5;
+
+/** Each with its notice. */
+const paths = new Map<string, string | undefined>();
+
+/** Until `keepAtExit`, a signal prints the notice and ends the process, and any exit removes the file or directory. */
+export function removeAtExit(path: string, notice?: string): void {
+  if (paths.size === 0) listen('on');
+  paths.set(path, notice);
+}
+
+export function keepAtExit(path: string): void {
+  paths.delete(path);
+  if (paths.size === 0) listen('off');
+}
+
+function listen(method: 'on' | 'off'): void {
+  for (const signal of signals) process[method](signal, interrupt);
+  process[method]('exit', removeAll);
+}
+
+function interrupt(): never {
+  for (const notice of paths.values()) if (notice !== undefined) console.error(`\n${notice}`);
+  process.exit(exitInterrupted);
+}
+
+function removeAll(): void {
+  // A second signal then ends a process whose disk hangs.
+  listen('off');
+  for (const path of paths.keys()) remove(path, removeAttempts);
+}
+
+function remove(path: string, attempts: number): void {
+  try {
+    rmSync(path, { recursive: true, force: true });
+  } catch (error) {
+    if (attempts > 1) remove(path, attempts - 1);
+    else console.error(`${path} could not be removed: ${errorCodeOf(error)}`);
+  }
+}
