@@ -8,6 +8,7 @@ import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
+import type { ConversationView } from '../chat/vocabulary/view.ts';
 import type { DeliveryView } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 import type { Subscriber } from './subscriber.ts';
@@ -175,11 +176,7 @@ export class DeferredEvents {
 
   /** Whether the node has at least so many readers, and the conversation so many members. */
   isCrowded(id: ConversationId, least: number): boolean {
-    if (this.#readers.size < least) return false;
-    const conversation = this.#view.conversation(id);
-    return conversation?.kind === 'group'
-      ? conversation.memberCount >= least
-      : conversation?.kind === 'lobby';
+    return this.#readers.size >= least && hasMembers(this.#view.conversation(id), least);
   }
 
   #add(subject: string | null, event: DeferredEvent): void {
@@ -221,4 +218,9 @@ export class DeferredEvents {
     this.#peopleInRound = 0;
     this.#admitPeople();
   }
+}
+
+/** Whether it is the lobby, or a group with at least so many members. */
+export function hasMembers(conversation: ConversationView | undefined, least: number): boolean {
+  return conversation?.kind === 'group' ? conversation.memberCount >= least : conversation?.kind === 'lobby';
 }

@@ -89,11 +89,15 @@ export class Hub {
     };
   }
 
+  get isCongested(): boolean {
+    return this.#waiting.length > congestedEvents;
+  }
+
   /** Null unless a writer to this conversation should slow down. Resolves when the events that wait now have had their turn. */
   congestion(conversation: ConversationId): Promise<void> | null {
-    const isCongested =
-      this.#waiting.length > congestedEvents && this.#deferred.isCrowded(conversation, sliceReaders);
-    return isCongested ? this.#waiting.removal() : null;
+    return this.isCongested && this.#deferred.isCrowded(conversation, sliceReaders)
+      ? this.#waiting.removal()
+      : null;
   }
 
   publish(applied: { readonly index: number; readonly events: readonly ChatEvent[] }): void {

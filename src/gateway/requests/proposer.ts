@@ -1,14 +1,12 @@
 /** Proposes the command of a request, and turns its outcome into the reply. */
 
 import { unreachable } from '../../base/assert.ts';
-import { atMost, type Clock } from '../../base/clock.ts';
 import { type ErrorCode, errorTable } from '../../base/errors.ts';
 import { encodeProposal, formatOf } from '../../chat/commands/proposal-codec.ts';
 import { type Command, identityOf, needsAccount } from '../../chat/commands/registry.ts';
 import { encodeSessionText, sessionTextFormat } from '../../chat/commands/session-text.ts';
 import type { ChatEvent, Numbering, Result } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
-import type { Hub } from '../../delivery/hub.ts';
 import type { Reply } from '../../protocol/requests.ts';
 import type { Engine, Outcome } from '../../replication/ports/engine.ts';
 import type { ConnectionContext } from '../connections/context.ts';
@@ -17,16 +15,13 @@ import type { PresenceView } from '../reads/conversation-reads.ts';
 import { proposalOf } from './proposal.ts';
 import { ReceiptAnswers } from './receipt-answers.ts';
 import { rejection } from './replies.ts';
-
-/** The library waits this long, beyond the limit of an operation, before it repeats a request. */
-export const maxReceiptDelayMs = 2_000;
+import type { WriterPacer } from './writer-pacer.ts';
 
 export interface ProposerOptions {
   readonly engine: Pick<Engine<Result, ChatEvent>, 'propose' | 'status'>;
   readonly view: ChatView;
   readonly presence: PresenceView;
-  readonly hub: Pick<Hub, 'congestion'>;
-  readonly clock: Clock;
+  readonly pacer: WriterPacer;
   readonly counters: Counters;
   readonly barrier: () => Promise<void>;
   /** See `Authentication.refuse`. */
@@ -65,6 +60,8 @@ export class Proposer {
     numbering: Numbering | null,
   ): Promise<Outcome<Result>> {
     const source = context.identity?.account ?? 'anonymous';
+    if (source !== 'anonymous' && this.#options.pacer.refuses(source, command))
+      return Promise.resolve({ kind: 'refused', code: 'BUSY' });
     const text = encodeSessionText(this.#options.view, numbering, command);
     if (text !== null) return this.#options.engine.propose(text, sessionTextFormat, source);
     const proposal = proposalOf(context, command, numbering);
@@ -89,11 +86,11 @@ export class Proposer {
   }
 
   #settle(context: ConnectionContext, outcome: Outcome<Result>): Reply | Promise<Reply> {
-    const { counters } = this.#options;
+    const { counters, pacer } = this.#options;
     switch (outcome.kind) {
       case 'applied':
         counters.proposalsApplied += 1;
-        return this.#pace(outcome.result, this.#replyOf(context, outcome.result));
+        return pacer.delay(context.identity?.account, outcome.result, this.#replyOf(context, outcome.result));
       case 'refused':
         counters.proposalsRefused += 1;
         return rejection(outcome.code);
@@ -103,15 +100,6 @@ export class Proposer {
       default:
         unreachable(outcome);
     }
-  }
-
-  /** A late receipt slows down a writer who is faster than the delivery to the readers. Unlike a refusal, it keeps the order. */
-  #pace(result: Result, reply: Reply): Reply | Promise<Reply> {
-    const { hub, clock } = this.#options;
-    const receipt = result.ok ? result.receipt : null;
-    if (receipt?.kind !== 'sent' && receipt?.kind !== 'amended') return reply;
-    const congestion = hub.congestion(receipt.conversation);
-    return congestion === null ? reply : atMost(clock, maxReceiptDelayMs, congestion).then(() => reply);
   }
 
   #replyOf(context: ConnectionContext, result: Result): Reply {

@@ -11,7 +11,6 @@ import { encodeProposal, formatOf } from '../../chat/commands/proposal-codec.ts'
 import type { Command } from '../../chat/commands/registry.ts';
 import type { ChatEvent, Numbering, Result } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
-import type { Hub } from '../../delivery/hub.ts';
 import type { Watchers } from '../../delivery/watchers.ts';
 import type { Change } from '../../protocol/operations/operation.ts';
 import {
@@ -54,6 +53,7 @@ import { ReadService } from './read-service.ts';
 import { answeredAs, type ProposeOwn, readRejection, refused, rejection } from './replies.ts';
 import { identityOf, scopeFault } from './scopes.ts';
 import { TokenService } from './token-service.ts';
+import type { WriterPacer } from './writer-pacer.ts';
 
 export interface ServiceOptions {
   readonly engine: Pick<Engine<Result, ChatEvent>, 'propose' | 'barrier' | 'status'>;
@@ -61,7 +61,7 @@ export interface ServiceOptions {
   readonly store: Pick<StateStore, 'readStream'>;
   readonly presence: PresenceView;
   readonly watchers: Pick<Watchers, 'typing'>;
-  readonly hub: Pick<Hub, 'congestion'>;
+  readonly pacer: WriterPacer;
   readonly hasher: Pick<Hasher, 'hash' | 'verify'>;
   readonly clock: Clock;
   readonly clusterClock: { nowMs(): number };

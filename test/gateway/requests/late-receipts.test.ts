@@ -1,43 +1,83 @@
 import t from 'tap';
 import { congestedEvents, sliceReaders } from '../../../src/delivery/hub.ts';
 import { ConnectionContext } from '../../../src/gateway/connections/context.ts';
-import { maxReceiptDelayMs } from '../../../src/gateway/requests/proposer.ts';
+import { announceMs, noteLifetimeMs } from '../../../src/gateway/requests/shared-congestion.ts';
+import { maxReceiptDelayMs, maxUndelivered } from '../../../src/gateway/requests/writer-pacer.ts';
+import type { ClientRequest } from '../../../src/protocol/operations.ts';
 import { createEdge } from '../../harness/edge.ts';
 import { FakeCluster } from '../../harness/fake-engine.ts';
 import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
 import { addBystanders } from '../../simulation/bystanders.ts';
 
 const total = 2 * congestedEvents;
+const toLobby = { op: 'send', to: '#lobby', text: 'x' } as const;
+const toAnn = { ...toLobby, to: 'ann' };
 
 /** A program writes to a large lobby, each message after the last one's receipt. Delivery gets no turn. */
-async function scene() {
-  const clock = new VirtualClock();
+async function scene(writerNode: 'own' | 'other') {
+  const [clock, cluster] = [new VirtualClock(), new FakeCluster()];
   const turns: (() => void)[] = [];
-  const edge = await createEdge(new FakeCluster(), 1, clock, {}, (action) => turns.push(action));
-  addBystanders(edge, sliceReaders + 1);
-  const context = new ConnectionContext(null, null);
-  for (const op of ['register', 'login'] as const)
-    await edge.service.execute(context, { op, user: 'ann', password: 'pw' }, null);
-  const send = (to: string) => edge.service.execute(context, { op: 'send', to, text: 'x' }, null);
+  const crowded = await createEdge(cluster, 1, clock, {}, (action) => turns.push(action));
+  addBystanders(crowded, sliceReaders + 1);
+  const { service } = writerNode === 'own' ? crowded : await createEdge(cluster, 2, clock);
+  const logIn = async (user: string) => {
+    const context = new ConnectionContext(null, null);
+    for (const op of ['register', 'login'] as const)
+      await service.execute(context, { op, user, password: 'pw' }, null);
+    return (request: ClientRequest) => service.execute(context, request, null);
+  };
+  const [ann, bob] = [await logIn('ann'), await logIn('bob')];
   const replies: string[] = [];
   const writing = (async () => {
-    while (replies.length < total) replies.push((await send('#lobby')).kind);
+    while (replies.length < total) replies.push((await ann(toLobby)).kind);
   })();
-  for (let turn = 0; turn < 2 * total; turn++) await settle();
-  return { clock, turns, send, replies, writing };
+  for (let turn = 0; turn < 4 * total; turn++) await settle();
+  const catchUp = async (): Promise<void> => {
+    while (turns.length > 0) turns.shift()?.();
+    await clock.advance(announceMs);
+    await writing;
+  };
+  return { clock, crowded, ann, bob, replies, writing, catchUp };
 }
 
-t.test('late receipts: a writer to a large conversation waits until delivery catches up', async (t) => {
-  const { turns, send, replies, writing } = await scene();
-  t.equal(replies.length, congestedEvents);
-  t.match(await send('ann'), { kind: 'receipt' }, 'a writer to a small one does not');
-  while (turns.length > 0) turns.shift()?.();
-  await writing;
-  t.same(replies, Array(total).fill('receipt'));
-});
+for (const node of ['own', 'other'] as const) {
+  t.test(
+    `late receipts: a writer to a large conversation waits for delivery on the ${node} node`,
+    async (t) => {
+      const { ann, replies, catchUp } = await scene(node);
+      t.equal(replies.length, congestedEvents);
+      t.match(await ann(toAnn), { kind: 'receipt' }, 'a writer to a small one does not');
+      await catchUp();
+      t.same(replies, Array(total).fill('receipt'));
+    },
+  );
 
-t.test('late receipts: the wait is limited', async (t) => {
-  const { clock, replies } = await scene();
-  await clock.advance(maxReceiptDelayMs);
-  t.equal(replies.length, congestedEvents + 1);
+  t.test(`late receipts: the wait for the ${node} node is limited`, async (t) => {
+    const { clock, replies } = await scene(node);
+    await clock.advance(maxReceiptDelayMs);
+    t.equal(replies.length, congestedEvents + 1);
+  });
+
+  t.test(
+    `late receipts: a writer far ahead of the ${node} node is refused until it catches up`,
+    async (t) => {
+      const { ann, bob, catchUp } = await scene(node);
+      const burst = Array.from({ length: maxUndelivered }, () => ann(toLobby));
+      t.match(await bob(toAnn), { kind: 'receipt' });
+      t.match(await ann(toAnn), { code: 'BUSY' });
+      t.match(await bob(toAnn), { kind: 'receipt' }, 'other accounts are not');
+      t.match(await ann({ op: 'create-group', group: 'team' }), { kind: 'receipt' }, 'nor are other changes');
+      await catchUp();
+      t.ok((await Promise.all(burst)).every(({ kind }) => kind === 'receipt'));
+      t.match(await ann(toAnn), { kind: 'receipt' });
+    },
+  );
+}
+
+t.test('late receipts: a node that dies while it is behind delays nobody for long', async (t) => {
+  const { clock, crowded, replies, writing } = await scene('other');
+  crowded.stop();
+  await clock.advance(noteLifetimeMs);
+  await writing;
+  t.equal(replies.length, total);
 });

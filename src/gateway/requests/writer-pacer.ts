@@ -1,0 +1,48 @@
+import { atMost, type Clock } from '../../base/clock.ts';
+import { limits } from '../../base/limits.ts';
+import type { Command } from '../../chat/commands/registry.ts';
+import type { AccountId, Result } from '../../chat/vocabulary/types.ts';
+import type { Reply } from '../../protocol/requests.ts';
+import type { SharedCongestion } from './shared-congestion.ts';
+
+/** The library waits this long, beyond the limit of an operation, before it repeats a request. */
+export const maxReceiptDelayMs = 2_000;
+/** One session passes it only after `maxReceiptDelayMs`. */
+export const maxUndelivered = limits.inFlightPerSession;
+
+const refusedKinds = new Set<Command['kind']>(['send', 'edit-message', 'delete-message', 'react']);
+
+/** Slows down writers who are faster than the delivery to their readers: by late receipts, which keep the order, and then by refusals. */
+export class WriterPacer {
+  readonly #congestion: Pick<SharedCongestion, 'of'>;
+  readonly #clock: Clock;
+  /** Messages and amendments that met a congestion which still lasts. */
+  readonly #undelivered = new Map<AccountId, number>();
+
+  constructor(congestion: Pick<SharedCongestion, 'of'>, clock: Clock) {
+    this.#congestion = congestion;
+    this.#clock = clock;
+  }
+
+  refuses(account: AccountId, command: Command): boolean {
+    return (this.#undelivered.get(account) ?? 0) >= maxUndelivered && refusedKinds.has(command.kind);
+  }
+
+  delay(account: AccountId | undefined, result: Result, reply: Reply): Reply | Promise<Reply> {
+    const receipt = result.ok ? result.receipt : null;
+    if (receipt?.kind !== 'sent' && receipt?.kind !== 'amended') return reply;
+    const end = this.#congestion.of(receipt.conversation);
+    if (end === null) return reply;
+    if (account !== undefined) {
+      this.#count(account, 1);
+      void end.then(() => this.#count(account, -1));
+    }
+    return atMost(this.#clock, maxReceiptDelayMs, end).then(() => reply);
+  }
+
+  #count(account: AccountId, change: number): void {
+    const count = (this.#undelivered.get(account) ?? 0) + change;
+    if (count === 0) this.#undelivered.delete(account);
+    else this.#undelivered.set(account, count);
+  }
+}
