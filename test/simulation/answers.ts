@@ -13,7 +13,7 @@ export class Answers {
   readonly all: Answer[] = [];
   readonly lostSessions: LostSession[] = [];
   /** Requests without an answer, including those of killed clients. */
-  openRequests = 0;
+  readonly open = new Set<Pick<Answer, 'through' | 'requestedAtMs'>>();
   readonly #world: World;
   readonly #outcomes: Tally;
 
@@ -37,24 +37,16 @@ export class Answers {
     op: RequestedOperation,
     session?: () => Session,
   ): (reply: ReplySummary) => void {
-    const requestedAtMs = this.#world.nowMs;
+    const through = session === undefined ? 'line' : 'library';
+    const request = { op, through, requestedAtMs: this.#world.nowMs } as const;
     const originalSession = session?.();
-    this.openRequests++;
+    this.open.add(request);
     return (reply) => {
       const outcome = reply.kind === 'rejection' ? reply.code : reply.kind;
-      const through = session === undefined ? 'line' : 'library';
       const inNextSession = session?.() !== originalSession;
-      this.openRequests--;
+      this.open.delete(request);
       this.#outcomes.add(`${through === 'line' ? 'line, ' : ''}${op}: ${outcome}`);
-      this.all.push({
-        client,
-        op,
-        through,
-        inNextSession,
-        outcome,
-        requestedAtMs,
-        atMs: this.#world.nowMs,
-      });
+      this.all.push({ ...request, client, inNextSession, outcome, atMs: this.#world.nowMs });
     };
   }
 }

@@ -25,21 +25,32 @@ const noFaults: FaultTimes = { sinceMs: null, fullSinceMs: null, giveUpMs: 0 };
 /** Far more than a healthy cluster needs. */
 const TIMEOUT_MS = 10_000;
 
+/**
+ * Call it before the round. A line is not repeated, so one that a fault has lost stays open until it times out, and can fill a small send
+ * window meanwhile. `checkRun` judges its answer.
+ */
+export async function awaitLostLines({
+  world,
+  records,
+}: Pick<Participants, 'world' | 'records'>): Promise<void> {
+  const { open } = records.answers;
+  for (const request of open) {
+    const endMs = request.requestedAtMs + TIMEOUT_MS;
+    if (request.through === 'line' && endMs > world.nowMs) await world.run(endMs, () => !open.has(request));
+  }
+}
+
 export async function requestEverythingAgain(participants: Participants): Promise<readonly Violation[]> {
   const { answers } = participants.records;
   const before = answers.all.length;
   const startMs = participants.world.nowMs;
   // The first round logs line clients in, so that the second one can send.
   sendLines(participants);
-  let open = await countUnanswered(participants);
+  await countUnanswered(participants, startMs);
   sendLines(participants);
   sendAllRequests(participants);
-  open += await countUnanswered(participants);
-  // A line is not repeated, so one that an earlier fault has lost may time out only now. `checkRun` judges it.
-  const judged = answers.all
-    .slice(before)
-    .filter(({ through, requestedAtMs }) => through !== 'line' || requestedAtMs >= startMs);
-  const refused = checkRefusals(judged, noFaults);
+  const open = await countUnanswered(participants, startMs);
+  const refused = checkRefusals(answers.all.slice(before), noFaults);
   return [...refused, ...describeFailures(participants, open)];
 }
 
@@ -70,12 +81,12 @@ function sendAllRequests({ users, contenders, names }: Participants): void {
   }
 }
 
-/** Returns the number of unanswered requests. Ignores those of killed clients. */
-async function countUnanswered({ world, records }: Participants): Promise<number> {
-  const { answers } = records;
-  const never = answers.openRequests;
-  // Counts only requests from now on.
+/** Waits for the requests made since `startMs`, and returns the number of those without an answer. */
+async function countUnanswered({ world, records }: Participants, startMs: number): Promise<number> {
+  const count = (): number =>
+    [...records.answers.open].filter(({ requestedAtMs }) => requestedAtMs >= startMs).length;
+  // Lines are sent in a later event.
   await world.run(world.nowMs + 1, () => false);
-  await world.run(world.nowMs + TIMEOUT_MS, () => answers.openRequests <= never);
-  return Math.max(0, answers.openRequests - never);
+  await world.run(world.nowMs + TIMEOUT_MS, () => count() === 0);
+  return count();
 }

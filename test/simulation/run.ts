@@ -3,7 +3,7 @@ import { parseConfig } from '../../src/base/config.ts';
 import { seededRandom } from '../../src/base/prng.ts';
 import { Actor, GROUP } from './actor.ts';
 import { ClientNetwork } from './client-network.ts';
-import { requestEverythingAgain } from './closing-round.ts';
+import { awaitLostLines, requestEverythingAgain } from './closing-round.ts';
 import { checkRun } from './final-checks.ts';
 import { Host } from './host.ts';
 import { Injector } from './injector.ts';
@@ -243,6 +243,7 @@ export class Run {
     await this.#waitUntilQuiet();
     if (watch.findings.length > 0) return;
     for (const violation of await checkReadMarks(this)) watch.report(violation);
+    await awaitLostLines(this);
     // Sessions may have expired during a long outage, which only the next entry reveals.
     for (const user of users) user.send(GROUP);
     await this.#waitUntilQuiet();
