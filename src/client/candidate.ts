@@ -107,7 +107,13 @@ export class Candidate {
   giveUpMs(isProbing: boolean): number | null {
     const link = this.#link;
     if (link === null) return null;
-    return isProbing && !link.isOpen ? this.#options.standby.openByMs(link) : link.handshakeEndMs;
+    return isProbing && !link.isOpen ? this.#options.standby.openByMs(link) : this.#deadlineOf(link);
+  }
+
+  #deadlineOf({ server, isOpen, handshakeEndMs, slackMs }: Link): number {
+    return server.isBlocked && !isOpen
+      ? Math.min(handshakeEndMs, this.#triedMs + timings.blockedDialMs + slackMs)
+      : handshakeEndMs;
   }
 
   /** A failure that was not quick may come from a slow network. With an active connection, the delay of the network is known. */
@@ -139,6 +145,6 @@ export class Candidate {
     this.#triedMs = this.#options.clock.monotonicMs();
     link.crowd = this.crowd;
     if (link.isOpen) this.sendHello(link);
-    this.#options.host.wake(link.handshakeEndMs);
+    this.#options.host.wake(this.#deadlineOf(link));
   }
 }

@@ -35,6 +35,8 @@ export interface Server {
   readonly isProxy: boolean;
   /** The last attempt succeeded. */
   readonly isReached: boolean;
+  /** It could not be reached while a proxy worked, nor since: probably it is behind a firewall. */
+  readonly isBlocked: boolean;
 }
 
 export interface Choice {
@@ -50,6 +52,7 @@ interface Entry {
   notBeforeMs: number;
   isProxy: boolean;
   isReached: boolean;
+  isBlocked: boolean;
   /** Given by the user: kept even if the cluster does not list it. */
   readonly seed: boolean;
 }
@@ -191,6 +194,7 @@ export class ServerPool {
     const entry = this.#entryOf(server);
     if (entry === undefined) return;
     entry.isReached = true;
+    entry.isBlocked = false;
     entry.failures = 0;
     entry.notBeforeMs = 0;
   }
@@ -200,6 +204,8 @@ export class ServerPool {
     const entry = this.#entryOf(server);
     if (entry === undefined) return;
     this.#hasProxyFailedLast = entry.isProxy;
+    if (!entry.isReached && !entry.isProxy)
+      entry.isBlocked ||= this.#entries.some(({ isProxy, isReached }) => isProxy && isReached);
     entry.isReached = false;
     entry.failures += 1;
     entry.notBeforeMs = nowMs + backOffMs(entry.failures, this.#random);
@@ -215,7 +221,7 @@ export class ServerPool {
 
   /** At a random position, so that the first and the standby connections of many clients spread over the nodes. */
   #insert(fields: Pick<Entry, 'address' | 'id' | 'seed' | 'isProxy'>): void {
-    const entry = { failures: 0, notBeforeMs: 0, isReached: false, ...fields };
+    const entry = { failures: 0, notBeforeMs: 0, isReached: false, isBlocked: false, ...fields };
     this.#entries.splice(this.#random.below(this.#entries.length + 1), 0, entry);
   }
 

@@ -12,6 +12,8 @@ export const timings = {
   helloMs: 1_000,
   /** The timeouts above grow up to these. A longer `reach` would delay the return after an outage, by the pauses between TCP's attempts. */
   maxHandshakeMs: { reach: 2_400, open: 10_000, hello: 10_000 },
+  /** Replaces the maximum of `open` for a blocked address, since the next attempt through the proxy waits for it. */
+  blockedDialMs: 2_400,
   /** See `NetworkDelay`. */
   delay: { maxMs: 8_000, halfLifeMs: 60_000, localMs: 10 },
   /** Multiples of the expected delay. */

@@ -23,7 +23,7 @@ async function start(t: Test) {
         return network.hasFirewall ? dropped : cluster.dial(address, listener);
       }
       const running = cluster.nodes.filter(({ up }) => up).map(({ id }) => id);
-      last = running.find((id) => id > last) ?? Math.min(...running);
+      last = running.find((id) => id > last) ?? running[0] ?? last;
       return network.hasProxy ? cluster.dial({ port: 7300 + last }, listener) : dropped;
     },
   };
@@ -106,6 +106,45 @@ for (const [way, change] of Object.entries({
     t.ok(await isServedWithin(21_000));
   });
 }
+
+t.test(
+  'proxy: after an outage of all nodes, addresses behind the firewall delay the return only briefly',
+  async (t) => {
+    for (const outageMs of [30_000, 33_000, 36_000]) {
+      const { clock, cluster, isServedWithin } = await start(t);
+      for (const { id } of cluster.nodes) cluster.kill(id);
+      await clock.advance(outageMs);
+      for (const { id } of cluster.nodes) cluster.restart(id);
+      cluster.setLeader(1);
+      t.ok(await isServedWithin(2_500), `after ${outageMs} ms`);
+    }
+  },
+);
+
+t.test(
+  'proxy: an address counts as blocked only from a failure beside a working proxy until it works',
+  async (t) => {
+    const pool = new ServerPool(
+      [
+        { host: 'node', port: 1 },
+        { ...proxy, isProxy: true },
+      ],
+      seededRandom(1),
+    );
+    const [direct, through] = [false, true].map((wanted) =>
+      pool.servers.find(({ isProxy }) => isProxy === wanted),
+    );
+    if (direct === undefined || through === undefined) throw new Error('a seed is missing');
+    pool.failed(direct, 0);
+    t.notOk(direct.isBlocked);
+    pool.connected(through);
+    pool.failed(direct, 0);
+    t.ok(direct.isBlocked);
+    pool.connected(direct);
+    pool.failed(direct, 0);
+    t.notOk(direct.isBlocked, 'the end of a connection does not count');
+  },
+);
 
 t.test('proxy: a seed that is known to be one goes first, and carries the files', async (t) => {
   const members = [1, 2, 3].map((port) => ({ host: 'node', port }));
