@@ -153,6 +153,10 @@ export class Actor {
     return this.#client.pending + this.#uploads;
   }
 
+  get isConnected(): boolean {
+    return this.#client.node !== null;
+  }
+
   get isLoggedIn(): boolean {
     return this.#client.user !== null;
   }

@@ -270,13 +270,13 @@ export class Run {
       for (const text of this.#unread()) watch.report({ kind: 'lost', text });
       return;
     }
-    const open = this.actors.filter((actor) => actor.pending > 0).map(({ name }) => name);
+    const open = this.actors.filter((actor) => !actor.isConnected || actor.pending > 0).map(({ name }) => name);
     const states = this.cluster.machines.map(({ node }) => {
       const status = this.cluster.node(node)?.engine?.status();
       if (status === undefined) return `node ${node} does not run`;
       return `node ${node} is ${status.role} in term ${status.term}, applied ${status.appliedIndex} of ${status.commitIndex}`;
     });
-    const text = `${LIVENESS_MS / 1_000} s after the last fault: ${states.join(', ')}; unanswered: ${open.join(', ') || 'none'}`;
+    const text = `${LIVENESS_MS / 1_000} s after the last fault: ${states.join(', ')}; not served: ${open.join(', ') || 'none'}`;
     watch.report({ kind: 'not-live', text });
   }
 
@@ -295,7 +295,7 @@ export class Run {
     return this.#isServing() && this.#allRead();
   }
 
-  /** There is a leader, all nodes are members and have applied the same, and no request is open. */
+  /** There is a leader, all nodes are members and have applied the same, and all clients are connected and have no open request. */
   #isServing(): boolean {
     const { leadership, machines } = this.cluster;
     const commit = leadership?.status.commitIndex;
@@ -306,7 +306,7 @@ export class Run {
       // A node notices free space with its next check.
       if (status.alarms.some((alarm) => alarm.startsWith('disk: too little room'))) return false;
     }
-    return this.#operator.isComplete && this.actors.every((actor) => actor.pending === 0);
+    return this.#operator.isComplete && this.actors.every((actor) => actor.isConnected && actor.pending === 0);
   }
 
   #allRead(): boolean {
