@@ -39,7 +39,9 @@ export type SendFileOptions = Omit<
 const prefix = '/api/v1/files';
 /** Refusals of the message after which the missing chunks are uploaded again. */
 const uploadRefusals: ReadonlySet<ErrorCode> = new Set(['UPLOAD_INCOMPLETE', 'UNKNOWN_UPLOAD']);
-const maxAttempts = 5;
+/** A proxy may choose the same node several times in a row. An attempt sends only the missing chunks. */
+const maxUploadAttempts = 15;
+const maxFetchAttempts = 5;
 
 export interface FileTransfersOptions extends NodeCallsOptions {
   readonly digest: Digest;
@@ -105,7 +107,7 @@ export class FileTransfers {
       if (refusal?.code === 'LOW_SPACE') await cancel();
       const outcome = refusal ?? (await this.#options.send({ ...fields, op: 'send-file', to, ...file }));
       const isIncomplete = outcome.kind === 'rejection' && uploadRefusals.has(outcome.code);
-      if (!isIncomplete || attempt >= maxAttempts) return outcome;
+      if (!isIncomplete || attempt >= maxUploadAttempts) return outcome;
       // The node that refused may have no link to the one that took the upload, so repeating it there would change nothing.
       calls.useNextNode();
     }
@@ -169,7 +171,8 @@ export class FileTransfers {
         mostBytes: length,
       });
       if ((await this.#options.digest.sha256(body)) === manifest.chunks[index]) return body;
-      if (attempt >= maxAttempts) throw new CallRefused('DATA_DAMAGED', 'A chunk of the file is damaged.');
+      if (attempt >= maxFetchAttempts)
+        throw new CallRefused('DATA_DAMAGED', 'A chunk of the file is damaged.');
     }
   }
 }

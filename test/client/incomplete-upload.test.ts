@@ -26,6 +26,6 @@ t.test(
     });
     const source = { name: 'a', type: 'text/plain', bytes: 1, read: async () => Uint8Array.of(1) };
     t.match(await transfers.send('bob', source), { code: 'UPLOAD_INCOMPLETE' });
-    t.strictSame(asked, [1, 2, 3, 1, 2]);
+    t.strictSame(asked, Array(5).fill([1, 2, 3]).flat());
   },
 );

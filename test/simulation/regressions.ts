@@ -21,6 +21,7 @@ import { readPlan } from './stored-plan.ts';
  * - truncated-snapshot: a snapshot is used only if everything that its sender announced has arrived
  * - unknown-leader-number: a node that knows the leader's member id learns its node number later
  * - unreported-removal: a removed member is notified whenever it sends something
+ * - upload-through-proxy: an upload is repeated often enough to reach another node through a proxy
  * - upload-to-failing-disk: a chunk that cannot be written is `UNAVAILABLE`, so that the client uses another node
  */
 export function loadRegressions(): readonly { readonly name: string; readonly plan: Plan }[] {
