@@ -55,6 +55,7 @@ export class Actor {
   #host: Host;
   #client: Client;
   #sent = 0;
+  #connectedMs = 0;
   #edits = 0;
   /** Acknowledged messages. */
   readonly #acknowledged: SentValue[] = [];
@@ -100,6 +101,7 @@ export class Actor {
       giveUpMs,
       ...resumed,
       onStatus: ({ kind }) => {
+        if (kind === 'connected') this.#connectedMs = this.#options.world.nowMs;
         if (kind === 'session-lost') this.#sessionLost(client);
       },
     });
@@ -153,8 +155,10 @@ export class Actor {
     return this.#client.pending + this.#uploads;
   }
 
-  get isConnected(): boolean {
-    return this.#client.node !== null;
+  /** As far as the client knows. */
+  get connection(): { readonly node: number; readonly sinceMs: number } | null {
+    const { node } = this.#client;
+    return node === null ? null : { node, sinceMs: this.#connectedMs };
   }
 
   get isLoggedIn(): boolean {

@@ -18,6 +18,8 @@ export class Host implements EventHost {
   /** For the trace: the node's number, or a higher one for a client. */
   readonly number: number;
   readonly name: string;
+  /** In world time. */
+  readonly startedMs: number;
   readonly clock: Clock;
   readonly backlog: WorldEvent[] = [];
   #isAlive = true;
@@ -27,6 +29,7 @@ export class Host implements EventHost {
     this.world = world;
     this.number = number;
     this.name = name;
+    this.startedMs = world.nowMs;
     this.clock = new HostClock(this, faults);
   }
 

@@ -270,9 +270,7 @@ export class Run {
       for (const text of this.#unread()) watch.report({ kind: 'lost', text });
       return;
     }
-    const open = this.actors
-      .filter((actor) => !actor.isConnected || actor.pending > 0)
-      .map(({ name }) => name);
+    const open = this.actors.filter((actor) => !this.#isServed(actor)).map(({ name }) => name);
     const states = this.cluster.machines.map(({ node }) => {
       const status = this.cluster.node(node)?.engine?.status();
       if (status === undefined) return `node ${node} does not run`;
@@ -308,9 +306,14 @@ export class Run {
       // A node notices free space with its next check.
       if (status.alarms.some((alarm) => alarm.startsWith('disk: too little room'))) return false;
     }
-    return (
-      this.#operator.isComplete && this.actors.every((actor) => actor.isConnected && actor.pending === 0)
-    );
+    return this.#operator.isComplete && this.actors.every((actor) => this.#isServed(actor));
+  }
+
+  /** A client notices only by a timeout that its node has lost power and restarted. */
+  #isServed({ connection, pending }: Actor): boolean {
+    if (connection === null || pending > 0) return false;
+    const host = this.cluster.node(connection.node)?.host;
+    return host !== undefined && host.startedMs <= connection.sinceMs;
   }
 
   #allRead(): boolean {
