@@ -32,9 +32,8 @@ function interrupt(): never {
   process.exit(exitInterrupted);
 }
 
+/** The listeners stay meanwhile: under npm, Ctrl-C arrives twice. */
 function removeAll(): void {
-  // A second signal then ends a process whose disk hangs.
-  listen('off');
   for (const path of paths.keys()) remove(path, removeAttempts);
 }
 
