@@ -8,7 +8,7 @@ const exitInterrupted = 130;
 /** Other threads may still add files. */
 const removeAttempts = 5;
 
-/** Each with its notice. */
+/** Path → text to print after a signal. */
 const paths = new Map<string, string | undefined>();
 
 /** Until `keepAtExit`, a signal prints the notice and ends the process, and any exit removes the file or directory. */
@@ -32,7 +32,7 @@ function interrupt(): never {
   process.exit(exitInterrupted);
 }
 
-/** The listeners stay meanwhile: under npm, Ctrl-C arrives twice. */
+/** Keeps the signal handlers, so that a second signal does not end the removal. */
 function removeAll(): void {
   for (const path of paths.keys()) remove(path, removeAttempts);
 }

@@ -4,6 +4,7 @@ import { limits } from '../base/limits.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, ChatEvent, ConversationId, Message } from '../chat/vocabulary/types.ts';
+import type { ConversationView } from '../chat/vocabulary/view.ts';
 import type { MemberSelection } from './member-selection.ts';
 import type { DeliveryView } from './ports.ts';
 
@@ -66,4 +67,9 @@ export class Audience<Subscriber> {
       ? this.#selection.among([change.account])
       : this.membersOf(change.conversation);
   }
+}
+
+/** Whether it is the lobby, or a group with at least so many members. */
+export function hasMembers(conversation: ConversationView | undefined, least: number): boolean {
+  return conversation?.kind === 'group' ? conversation.memberCount >= least : conversation?.kind === 'lobby';
 }

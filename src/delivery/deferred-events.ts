@@ -8,7 +8,7 @@ import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
-import type { ConversationView } from '../chat/vocabulary/view.ts';
+import { hasMembers } from './audience.ts';
 import type { DeliveryView } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 import type { Subscriber } from './subscriber.ts';
@@ -218,9 +218,4 @@ export class DeferredEvents {
     this.#peopleInRound = 0;
     this.#admitPeople();
   }
-}
-
-/** Whether it is the lobby, or a group with at least so many members. */
-export function hasMembers(conversation: ConversationView | undefined, least: number): boolean {
-  return conversation?.kind === 'group' ? conversation.memberCount >= least : conversation?.kind === 'lobby';
 }

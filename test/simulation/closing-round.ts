@@ -46,10 +46,10 @@ export async function requestEverythingAgain(participants: Participants): Promis
   const startMs = participants.world.nowMs;
   // The first round logs line clients in, so that the second one can send.
   sendLines(participants);
-  await countUnanswered(participants, startMs);
+  const firstOpen = await countUnanswered(participants, startMs);
   sendLines(participants);
   sendAllRequests(participants);
-  const open = await countUnanswered(participants, startMs);
+  const open = Math.max(firstOpen, await countUnanswered(participants, startMs));
   const refused = checkRefusals(answers.all.slice(before), noFaults);
   return [...refused, ...describeFailures(participants, open)];
 }

@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { hasMembers } from '../../delivery/audience.ts';
 import type { AmendmentPush, Push, Sink } from '../../delivery/ports.ts';
 import type { Part } from '../../protocol/compact-frames.ts';
 import type { Correlation, NativeEvent, NativeFrame } from '../../protocol/native.ts';
@@ -104,11 +105,7 @@ export class NativeOutput implements Sink {
   /** Otherwise all readers of a large conversation would ask for its latest author at the same time. */
   #describeAuthor({ message }: Push): void {
     const { view } = this.#dependencies;
-    const conversation = view.conversation(message.conversation);
-    const isLarge =
-      conversation?.kind === 'group'
-        ? conversation.memberCount > limits.contactMembers
-        : conversation?.kind === 'lobby';
+    const isLarge = hasMembers(view.conversation(message.conversation), limits.contactMembers + 1);
     const author = isLarge ? view.accountById(message.from) : undefined;
     if (author === undefined) return;
     this.writeShared(author.id, () => ({

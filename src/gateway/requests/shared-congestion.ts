@@ -4,7 +4,7 @@ import { Value } from '@sinclair/typebox/value';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { ConversationId } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
-import { hasMembers } from '../../delivery/deferred-events.ts';
+import { hasMembers } from '../../delivery/audience.ts';
 import { type Hub, sliceReaders } from '../../delivery/hub.ts';
 import type { Presence } from '../../delivery/presence.ts';
 
@@ -40,7 +40,7 @@ export class SharedCongestion {
     });
   }
 
-  /** Call it after the hub has got events. */
+  /** Call it after each `Hub.publish`. */
   check(): void {
     if (this.#nextNote === null && this.#options.hub.isCongested) this.#announce();
   }

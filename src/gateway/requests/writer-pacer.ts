@@ -7,7 +7,7 @@ import type { SharedCongestion } from './shared-congestion.ts';
 
 /** The library waits this long, beyond the limit of an operation, before it repeats a request. */
 export const maxReceiptDelayMs = 2_000;
-/** One session passes it only after `maxReceiptDelayMs`. */
+/** A session's whole window, so that refusals begin only when late receipts are not enough. */
 export const maxUndelivered = limits.inFlightPerSession;
 
 const refusedKinds = new Set<Command['kind']>(['send', 'edit-message', 'delete-message', 'react']);
@@ -16,7 +16,7 @@ const refusedKinds = new Set<Command['kind']>(['send', 'edit-message', 'delete-m
 export class WriterPacer {
   readonly #congestion: Pick<SharedCongestion, 'of'>;
   readonly #clock: Clock;
-  /** Messages and amendments that met a congestion which still lasts. */
+  /** Counts each account's messages and amendments since delivery fell behind. */
   readonly #undelivered = new Map<AccountId, number>();
 
   constructor(congestion: Pick<SharedCongestion, 'of'>, clock: Clock) {

@@ -38,7 +38,7 @@ export class ImportPacer {
       (sum, each, at) => (answers[at]?.kind === 'done' ? sum + each : sum),
       0,
     );
-    // Waits afterwards: a message that somebody writes during an earlier wait would take the sequence of the first record.
+    // Wait after the import, not before it: a message sent meanwhile would take the first record's sequence.
     const waitMs = startedMs + (1_000 * deliveries) / deliveriesPerSecond - clock.monotonicMs();
     if (waitMs > 0) await new Promise<void>((resolve) => clock.after(waitMs, resolve));
     return records.map((_, at) => answers[at] ?? busy);
