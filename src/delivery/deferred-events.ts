@@ -135,7 +135,7 @@ export class DeferredEvents {
   #deferAmendment(event: AmendmentEvent, least: CrowdSizes): AccountId | null {
     const { conversation: id, sequence, change, by } = event.amendment;
     const isReaction = change.kind === 'reaction';
-    if (!(isReaction ? this.isCrowded(id, least.notices) : this.#takesUrgent(id, least))) return null;
+    if (!(isReaction ? this.#isCrowded(id, least.notices) : this.#takesUrgent(id, least))) return null;
     const push = livePushOf(this.#view, event);
     if (push === null) return null;
     this.#add(isReaction ? `${id} ${sequence}` : null, {
@@ -156,7 +156,7 @@ export class DeferredEvents {
   }
 
   #deferChange(change: StateChange, least: CrowdSizes): AccountId | null {
-    if (!('by' in change) || !this.isCrowded(change.conversation, least.notices)) return null;
+    if (!('by' in change) || !this.#isCrowded(change.conversation, least.notices)) return null;
     const id = change.conversation;
     const subject = `${id} ${change.what} ${change.what === 'pin' ? change.sequence : change.field}`;
     this.#addChange(change, subject, (account) => this.#view.conversation(id)?.includes(account) === true);
@@ -171,11 +171,11 @@ export class DeferredEvents {
   }
 
   #takesUrgent(id: ConversationId, least: CrowdSizes): boolean {
-    return this.#urgent < maxDeferredEvents.urgent && this.isCrowded(id, least.messages);
+    return this.#urgent < maxDeferredEvents.urgent && this.#isCrowded(id, least.messages);
   }
 
   /** Whether the node has at least so many readers, and the conversation so many members. */
-  isCrowded(id: ConversationId, least: number): boolean {
+  #isCrowded(id: ConversationId, least: number): boolean {
     return this.#readers.size >= least && hasMembers(this.#view.conversation(id), least);
   }
 

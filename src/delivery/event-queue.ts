@@ -1,16 +1,22 @@
-import type { ChatEvent } from '../chat/vocabulary/types.ts';
+import type { ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
 
-/** Events in log order, whose removal can be awaited. */
+/** Null unless the event is a message or an amendment. */
+export function conversationOf(event: ChatEvent): ConversationId | null {
+  if (event.kind === 'message') return event.message.conversation;
+  return event.kind === 'amended' ? event.amendment.conversation : null;
+}
+
+/** Events in log order. Messages and amendments are also counted by conversation. */
 export class EventQueue {
   readonly #events: ChatEvent[] = [];
-  /** Events removed so far. */
-  #removed = 0;
-  /** Ascending by `end`, the value of `#removed` that resolves the wait. At most one for each event. */
-  readonly #waits: { readonly end: number; readonly done: Promise<void>; readonly resolve: () => void }[] =
-    [];
+  readonly #counts = new Map<ConversationId, number>();
 
   get length(): number {
     return this.#events.length;
+  }
+
+  countOf(conversation: ConversationId): number {
+    return this.#counts.get(conversation) ?? 0;
   }
 
   at(position: number): ChatEvent | undefined {
@@ -19,24 +25,18 @@ export class EventQueue {
 
   push(event: ChatEvent): void {
     this.#events.push(event);
+    this.#count(event, 1);
   }
 
   removeFirst(count: number): void {
-    this.#removed += this.#events.splice(0, count).length;
-    while (this.#waits[0] !== undefined && this.#waits[0].end <= this.#removed)
-      this.#waits.shift()?.resolve();
+    for (const event of this.#events.splice(0, count)) this.#count(event, -1);
   }
 
-  /** Resolves when the current events are removed. The queue must not be empty. */
-  removal(): Promise<void> {
-    const end = this.#removed + this.#events.length;
-    const last = this.#waits.at(-1);
-    if (last?.end === end) return last.done;
-    let resolve = (): void => undefined;
-    const done = new Promise<void>((settle) => {
-      resolve = settle;
-    });
-    this.#waits.push({ end, done, resolve });
-    return done;
+  #count(event: ChatEvent, change: number): void {
+    const conversation = conversationOf(event);
+    if (conversation === null) return;
+    const count = this.countOf(conversation) + change;
+    if (count === 0) this.#counts.delete(conversation);
+    else this.#counts.set(conversation, count);
   }
 }

@@ -7,10 +7,11 @@ import type { Clock } from '../base/clock.ts';
 import type { AmendmentEvent } from '../chat/vocabulary/amendment-types.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
-import type { AccountId, ChatEvent, ConversationId, CursorAdvance } from '../chat/vocabulary/types.ts';
+import type { AccountId, ChatEvent, CursorAdvance } from '../chat/vocabulary/types.ts';
 import { Audience } from './audience.ts';
 import { type CrowdSizes, crowdReaders, DeferredEvents, handedPerTurn } from './deferred-events.ts';
 import { EventQueue } from './event-queue.ts';
+import { Floods } from './floods.ts';
 import { addTo, type Lists, removeFrom } from './listener-lists.ts';
 import { LoginWatches } from './login-watches.ts';
 import { MemberSelection } from './member-selection.ts';
@@ -24,8 +25,8 @@ export const sliceReaders = 256;
 const runMessages = 64;
 /** Events that wait behind a large one. Beyond it every subscriber reads from the store. */
 export const waitingEvents = 10_000;
-/** With more waiting events, writers to large conversations are slowed down. */
-export const congestedEvents = 64;
+/** Deliveries to smaller groups in one turn. Further events wait here, where a flood is noticed, rather than unapplied in the log. */
+export const unslicedPerTurn = 4_096;
 /** Replaces `crowdReaders` for events that had to wait. Deferred events share a round, and so a write to each reader: the hub catches up. */
 const crowdWhenBehind = { notices: sliceReaders, messages: sliceReaders };
 
@@ -33,6 +34,7 @@ type Action = (subscriber: Subscriber) => void;
 
 export class Hub {
   readonly logins: LoginWatches;
+  readonly floods: Floods;
   readonly #view: DeliveryView;
   readonly #turn: (action: () => void) => void;
   readonly #subscribers = new Set<Subscriber>();
@@ -43,6 +45,7 @@ export class Hub {
   /** Events that wait behind the one that is delivered in slices, in log order. */
   readonly #waiting = new EventQueue();
   #slicing = false;
+  #unsliced = 0;
   #overflows = 0;
 
   /** `index`: entries up to it count as delivered. `turn` runs the action once, after other pending work. */
@@ -53,6 +56,11 @@ export class Hub {
     this.#turn = turn;
     this.#audience = new Audience(view, new MemberSelection(this.#byAccount));
     this.#deferred = new DeferredEvents(view, turn, clock);
+    this.floods = new Floods({
+      queue: this.#waiting,
+      readersOf: (id) => this.#audience.membersOf(id),
+      clock,
+    });
   }
 
   /** Number of events that wait behind a large one. */
@@ -89,25 +97,16 @@ export class Hub {
     };
   }
 
-  get isCongested(): boolean {
-    return this.#waiting.length > congestedEvents;
-  }
-
-  /** Null unless a writer to this conversation should slow down. Resolves when the events that wait now have had their turn. */
-  congestion(conversation: ConversationId): Promise<void> | null {
-    return this.isCongested && this.#deferred.isCrowded(conversation, sliceReaders)
-      ? this.#waiting.removal()
-      : null;
-  }
-
   publish(applied: { readonly index: number; readonly events: readonly ChatEvent[] }): void {
     assert(applied.index >= this.#index, 'applied entries are reported in log order');
     this.#index = applied.index;
+    this.#unsliced = 0;
+    this.floods.sample(applied.events);
     for (const event of applied.events) {
       if (event.kind === 'message' && this.#subscribers.size === 0) continue;
       // End sessions at once, ahead of waiting events.
       if (this.logins.handle(event)) continue;
-      if (this.#slicing) this.#queue(event);
+      if (this.#slicing || this.#unsliced >= unslicedPerTurn) this.#queue(event);
       else if (this.#defer(event)) continue;
       else if (this.#isLarge(event)) this.#queue(event);
       else this.#deliver(event);
@@ -202,7 +201,9 @@ export class Hub {
       reader.message(push);
     };
     if (message.to === null) {
-      for (const reader of this.#audience.readersOf(message)) deliver(reader);
+      const readers = this.#audience.readersOf(message);
+      this.#unsliced += readers.length;
+      for (const reader of readers) deliver(reader);
       return;
     }
     this.#notifyAccount(message.from, deliver);
@@ -261,6 +262,7 @@ export class Hub {
 
   #queue(event: ChatEvent): void {
     this.#waiting.push(event);
+    this.floods.queued(event);
     if (this.#waiting.length > waitingEvents) {
       this.#waiting.removeFirst(this.#waiting.length);
       this.reset(this.#index);
@@ -274,12 +276,13 @@ export class Hub {
   /** Delivers waiting events, up to the first slice of the next large one. */
   #drain(least: CrowdSizes): void {
     this.#slicing = false;
+    this.#unsliced = 0;
     const mostHanded = this.#deferred.handed + handedPerTurn;
     let sentCount = 0;
     while (!this.#slicing) {
       const event = this.#waiting.at(sentCount);
       if (event === undefined) break;
-      if (this.#deferred.handed >= mostHanded) {
+      if (this.#deferred.handed >= mostHanded || this.#unsliced >= unslicedPerTurn) {
         this.#slicing = true;
         this.#turn(() => this.#drain(crowdWhenBehind));
       } else if (this.#defer(event, least)) sentCount += 1;

@@ -8,6 +8,8 @@ export interface Subscriber {
   readonly account: AccountId;
   /** See `Sink`. */
   readonly wantsEveryReaction?: boolean;
+  /** Many events wait for this subscriber. */
+  readonly isBacklogged?: boolean;
   message(push: Push): void;
   amended(push: AmendmentPush): void;
   /**

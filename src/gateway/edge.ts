@@ -45,7 +45,7 @@ import type { OutboundPorts } from './requests/outbound-service.ts';
 import { policyOf } from './requests/policy.ts';
 import { SeenRecorder } from './requests/seen-recorder.ts';
 import { Service } from './requests/service.ts';
-import { SharedCongestion } from './requests/shared-congestion.ts';
+import { SharedFloods } from './requests/shared-floods.ts';
 import { WriterPacer } from './requests/writer-pacer.ts';
 import { RetentionScheduler } from './retention-scheduler.ts';
 import type { Hasher } from './secrets/hasher.ts';
@@ -128,14 +128,14 @@ export class Edge {
     const clusterClock = { nowMs: () => Math.max(engine.clusterMs(), view.clusterMs) };
     const policy = policyOf(config);
     this.#sharedAddresses = new SharedAddresses(options.node, clock, presence);
-    const congestion = new SharedCongestion({ node: options.node, hub, view, notes: presence, clock });
+    const floods = new SharedFloods({ node: options.node, floods: hub.floods, notes: presence, clock });
     this.service = new Service({
       engine,
       view,
       store,
       presence,
       watchers,
-      pacer: new WriterPacer(congestion, clock),
+      pacer: new WriterPacer(floods, clock),
       hasher,
       clock,
       clusterClock,
@@ -164,7 +164,7 @@ export class Edge {
       engine.onApplied((applied) => {
         if (this.isCrowded) recent.add(applied.events);
         hub.publish(applied);
-        congestion.check();
+        floods.check();
         options.search?.applied(applied.events);
       }),
       engine.onReset((index) => hub.reset(index)),
@@ -172,7 +172,7 @@ export class Edge {
       engine.onStall(() => hub.stalled()),
       engine.onLeader((leader) => this.#announce(leader)),
       engine.onMembers(() => this.#announceNodes()),
-      () => congestion.stop(),
+      () => floods.stop(),
       presence.onLeave((account) => this.#seen.left(account)),
     ];
   }

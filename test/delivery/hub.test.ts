@@ -4,7 +4,7 @@ import { encodeProposal } from '../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../src/chat/commands/registry.ts';
 import type { ChatEvent, Message } from '../../src/chat/vocabulary/types.ts';
 import { handedPerTurn } from '../../src/delivery/deferred-events.ts';
-import { Hub, sliceReaders, waitingEvents } from '../../src/delivery/hub.ts';
+import { Hub, sliceReaders, unslicedPerTurn, waitingEvents } from '../../src/delivery/hub.ts';
 import type { Subscriber } from '../../src/delivery/subscriber.ts';
 import { textOf, textTo } from '../chat/support/world.ts';
 import { FakeCluster } from '../harness/fake-engine.ts';
@@ -300,3 +300,24 @@ t.test(
     t.ok(heard.slice(staying).every((lines, at) => lines.join() === `${staying + at + 1} member-left`));
   },
 );
+
+t.test('hub: a burst to a group of one slice takes several turns, and is a flood until then', async (t) => {
+  const { hub, heard, apply, publish, turn } = crowd(sliceReaders);
+  const texts = Array.from({ length: (8 * unslicedPerTurn) / sliceReaders }, (_, at) => `${at}`);
+  publish(texts.flatMap((text) => apply(1, textTo('#lobby', text))));
+  publish(apply(1, textTo('#team', 'last')));
+  t.same([heard.flat().length, hub.floods.refresh()], [unslicedPerTurn, ['lobby']]);
+  turn();
+  t.equal(heard.flat().length, 2 * unslicedPerTurn);
+  while (turn() > 0);
+  t.ok(heard.every((lines) => lines.join() === `${texts.join()},last`));
+  t.same(hub.floods.refresh(), []);
+});
+
+t.test('hub: direct messages are a flood when many wait behind a large event', async (t) => {
+  const { hub, apply, publish } = crowd(sliceReaders + 1);
+  publish(apply(1, textTo('#team', 'large')));
+  for (let sent = 0; sent < sliceReaders; sent++) publish(apply(1, textTo('user2', 'x')));
+  publish(apply(1, textTo('user3', 'x')));
+  t.same(hub.floods.refresh(), ['d:1:2']);
+});

@@ -3,7 +3,7 @@ import { limits } from '../../base/limits.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import type { AccountId, Result } from '../../chat/vocabulary/types.ts';
 import type { Reply } from '../../protocol/requests.ts';
-import type { SharedCongestion } from './shared-congestion.ts';
+import type { SharedFloods } from './shared-floods.ts';
 
 /** The library waits this long, beyond the limit of an operation, before it repeats a request. */
 export const maxReceiptDelayMs = 2_000;
@@ -14,13 +14,13 @@ const refusedKinds = new Set<Command['kind']>(['send', 'edit-message', 'delete-m
 
 /** Slows down writers who are faster than the delivery to their readers: by late receipts, which keep the order, and then by refusals. */
 export class WriterPacer {
-  readonly #congestion: Pick<SharedCongestion, 'of'>;
+  readonly #floods: Pick<SharedFloods, 'endOf'>;
   readonly #clock: Clock;
   /** Counts each account's messages and amendments since delivery fell behind. */
   readonly #undelivered = new Map<AccountId, number>();
 
-  constructor(congestion: Pick<SharedCongestion, 'of'>, clock: Clock) {
-    this.#congestion = congestion;
+  constructor(floods: Pick<SharedFloods, 'endOf'>, clock: Clock) {
+    this.#floods = floods;
     this.#clock = clock;
   }
 
@@ -31,7 +31,7 @@ export class WriterPacer {
   delay(account: AccountId | undefined, result: Result, reply: Reply): Reply | Promise<Reply> {
     const receipt = result.ok ? result.receipt : null;
     if (receipt?.kind !== 'sent' && receipt?.kind !== 'amended') return reply;
-    const end = this.#congestion.of(receipt.conversation);
+    const end = this.#floods.endOf(receipt.conversation);
     if (end === null) return reply;
     if (account !== undefined) {
       this.#count(account, 1);

@@ -1,7 +1,8 @@
 import t from 'tap';
-import { congestedEvents, sliceReaders } from '../../../src/delivery/hub.ts';
+import { maxQueued } from '../../../src/delivery/floods.ts';
+import { sliceReaders } from '../../../src/delivery/hub.ts';
 import { ConnectionContext } from '../../../src/gateway/connections/context.ts';
-import { announceMs, noteLifetimeMs } from '../../../src/gateway/requests/shared-congestion.ts';
+import { announceMs, noteLifetimeMs } from '../../../src/gateway/requests/shared-floods.ts';
 import { maxReceiptDelayMs, maxUndelivered } from '../../../src/gateway/requests/writer-pacer.ts';
 import type { ClientRequest } from '../../../src/protocol/operations.ts';
 import { createEdge } from '../../harness/edge.ts';
@@ -9,7 +10,7 @@ import { FakeCluster } from '../../harness/fake-engine.ts';
 import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
 import { addBystanders } from '../../simulation/bystanders.ts';
 
-const total = 2 * congestedEvents;
+const total = 2 * maxQueued.events;
 const toLobby = { op: 'send', to: '#lobby', text: 'x' } as const;
 const toAnn = { ...toLobby, to: 'ann' };
 
@@ -34,7 +35,7 @@ async function scene(writerNode: 'own' | 'other') {
   for (let turn = 0; turn < 4 * total; turn++) await settle();
   const catchUp = async (): Promise<void> => {
     while (turns.length > 0) turns.shift()?.();
-    await clock.advance(announceMs);
+    await clock.advance(announceMs.longest);
     await writing;
   };
   return { clock, crowded, ann, bob, replies, writing, catchUp };
@@ -45,7 +46,7 @@ for (const node of ['own', 'other'] as const) {
     `late receipts: a writer to a large conversation waits for delivery on the ${node} node`,
     async (t) => {
       const { ann, replies, catchUp } = await scene(node);
-      t.equal(replies.length, congestedEvents);
+      t.equal(replies.length, maxQueued.events);
       t.match(await ann(toAnn), { kind: 'receipt' }, 'a writer to a small one does not');
       await catchUp();
       t.same(replies, Array(total).fill('receipt'));
@@ -55,7 +56,7 @@ for (const node of ['own', 'other'] as const) {
   t.test(`late receipts: the wait for the ${node} node is limited`, async (t) => {
     const { clock, replies } = await scene(node);
     await clock.advance(maxReceiptDelayMs);
-    t.equal(replies.length, congestedEvents + 1);
+    t.equal(replies.length, maxQueued.events + 1);
   });
 
   t.test(
