@@ -4,11 +4,14 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
+import { populate } from '../../scripts/support/bench/population.ts';
 import { connect } from '../../src/client/index.ts';
+import { deliveriesPerSecond } from '../../src/gateway/transfer/import-pacer.ts';
 import { zipOf } from '../cli/transfer/support/archives.ts';
 import { writeFiles } from '../cli/transfer/support/imports.ts';
 import { ms, samples } from '../cli/transfer/support/samples.ts';
 import { programArguments } from '../harness/built-programs.ts';
+import { NativeClient } from '../harness/native-client.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 import { until } from '../harness/until.ts';
 import { fileTimeoutMs } from './support/file-timeout.ts';
@@ -16,6 +19,14 @@ import { fileTimeoutMs } from './support/file-timeout.ts';
 t.setTimeout(fileTimeoutMs);
 const cluster = await RealCluster.start({ label: 'import' });
 t.teardown(() => cluster.dispose());
+const crowdSize = 400;
+const crowd = await populate(cluster, {
+  accounts: crowdSize,
+  sessions: crowdSize,
+  messages: 0,
+  messageBytes: 0,
+  lastCommandOf: () => ({ kind: 'join-group', name: 'crowd', seen: null, create: true, passwordHash: null }),
+});
 const { root } = cluster;
 const scratch = join(root, 'scratch');
 mkdirSync(scratch);
@@ -76,6 +87,23 @@ t.test('import: asks for the folder when attachments lie beside the file', async
 t.test('import: a file without content is an error; a database is found without its extension', async (t) => {
   writeFiles(root, { 'database.json': '{"user_list":[]}' });
   t.match(await conclave('import', 'database', '--json-database'), { code: 1, output: /Imported: nothing/ });
+});
+
+t.test('import: says once that it slows down for a group whose members are online', async (t) => {
+  for (const { session } of crowd) {
+    const client = await NativeClient.greet(cluster.node(1).httpPort, {
+      session: session.id,
+      secret: session.secret,
+    });
+    t.teardown(() => client.close());
+    client.send({ op: 'unsubscribe' });
+  }
+  const length = (2 * deliveriesPerSecond) / crowdSize + 1;
+  const lines = Array.from({ length }, (_, at) => `${new Date(ms(at)).toISOString()} <lee> old ${at}\n`);
+  const log = writeFiles(root, { '#crowd.log': lines.join('') });
+  const { code, output } = await conclave('import', log, '--invitations', 'crowd.csv');
+  t.same([code, output.match(/more slowly.*Many members/g)?.length], [0, 1]);
+  t.match(output, new RegExp(`Imported.* ${length} messages`));
 });
 
 t.test('import: two at once, with the leader killed midway, bring each message once', async (t) => {
