@@ -121,7 +121,7 @@ export async function serveStreams(
   const channel = new StreamChannel(connection, later);
   try {
     for (let request = await channel.next(); request.kind === 'data'; request = await channel.next()) {
-      if (handler === null) throw new CodedError('UNAVAILABLE');
+      if (handler === null) throw new CodedError('UNAVAILABLE', 'this node serves no streams yet');
       for await (const chunk of handler(from, request.chunk)) {
         connection.send(encodeStreamFrame({ kind: 'data', chunk }));
         const cancel = later(stalledMs, () => connection.destroy());
