@@ -11,6 +11,8 @@ import type { Subscriber } from './subscriber.ts';
 export const maxQueued = { events: 64, deliveries: 256 };
 /** A conversation's outboxes are checked once in so many messages, and once in so many amendments. */
 export const sampleEvery = 64;
+/** Of a conversation's readers. Less than half, because TCP divides a saturated link unevenly. */
+const toleratedShare = 1 / 4;
 /** Fewer backlogged accounts are just slow readers. */
 export const minAccounts = 4;
 /** Outboxes count for this long after the last sample, so slow readers do not prolong a flood that has stopped. */
@@ -79,7 +81,8 @@ export class Floods {
     const readers = this.#ports.readersOf(conversation);
     const behind = readers.filter(({ isBacklogged }) => isBacklogged);
     return (
-      2 * behind.length > readers.length && new Set(behind.map(({ account }) => account)).size >= minAccounts
+      behind.length > toleratedShare * readers.length &&
+      new Set(behind.map(({ account }) => account)).size >= minAccounts
     );
   }
 }

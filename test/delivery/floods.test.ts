@@ -43,8 +43,8 @@ async function scene(slow: readonly number[], fast = 0) {
   return { world, writer, write, speedUp, flooded: () => world.hub.floods.refresh() };
 }
 
-t.test('floods: one lasts while most readers are behind', async (t) => {
-  const { write, speedUp, flooded } = await scene(numbers(minAccounts), minAccounts - 1);
+t.test('floods: one lasts while more than a quarter of the readers are behind', async (t) => {
+  const { write, speedUp, flooded } = await scene(numbers(minAccounts), 3 * minAccounts - 1);
   write(backloggedMessages);
   t.same(flooded(), []);
   write(sampleEvery);
@@ -65,7 +65,7 @@ t.test('floods: edits cause one too', async (t) => {
 });
 
 for (const [who, slow, fast] of [
-  ['half of the readers', numbers(minAccounts), minAccounts],
+  ['a quarter of the readers', numbers(minAccounts), 3 * minAccounts],
   ['a few accounts with many connections', numbers(20).map((at) => at % (minAccounts - 1)), 0],
 ] as const) {
   t.test(`floods: ${who} do not cause one`, async (t) => {

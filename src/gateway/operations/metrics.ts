@@ -210,6 +210,11 @@ export class Metrics {
     this.#gauge('conclave_hash_load', 'Password hashes waiting or running.', () => hasher.load);
     this.#gauge('conclave_subscribers', 'Logged-in connections.', () => hub.subscribers);
     this.#gauge('conclave_delivery_waiting_events', 'Events waiting for delivery.', () => hub.waiting);
+    this.#gauge(
+      'conclave_flooded_conversations',
+      'Conversations that are written faster than this node delivers them.',
+      () => hub.floods.size,
+    );
     this.#counter(
       'conclave_outbox_overflows_total',
       'Overflows of outboxes, whose readers then catch up from the store.',
