@@ -329,7 +329,11 @@ export class Outbox implements Subscriber {
     const stuck = this.#window >= limits.outboxBytes && (this.#behind || this.#waiting() > 0);
     if (!stuck || this.#stall !== null || !this.#isPushing) return;
     const limitMs = this.#isLive ? (this.#sink.stallMs ?? stallMs) : catchUpStallMs;
-    this.#stall = this.#ports.clock.after(limitMs, () => this.#cut('SLOW_READER'));
+    this.#stall = this.#ports.clock.after(limitMs, () => {
+      this.#stall = null;
+      if (this.#sink.awaitsFlush === true) this.#watchStall();
+      else this.#cut('SLOW_READER');
+    });
   }
 
   #cut(code: ErrorCode, cause?: unknown): void {

@@ -41,6 +41,8 @@ export interface AmendmentPush {
 export interface Sink {
   /** The transport holds more unsent data than allowed. */
   readonly lags: boolean;
+  /** Pushes wait for the node to write them, so the client cannot have read them. */
+  readonly awaitsFlush?: boolean;
   /** Replaces the outbox's `stallMs`. */
   readonly stallMs?: number;
   /**

@@ -133,6 +133,21 @@ t.test('outbox: a reader that takes nothing is disconnected after stallMs, a slo
   t.equal(slow.seen.length, 40);
 });
 
+t.test('outbox: a reader is not disconnected while the node has yet to write to it', async (t) => {
+  const world = new World();
+  const reader = new Reader(world, world.accounts[0] ?? 0);
+  reader.open();
+  await settle();
+  reader.awaitsFlush = true;
+  for (let at = 0; at < 10; at++) world.send(1, 0, 'x');
+  world.apply();
+  await world.clock.advance(5 * stallMs);
+  t.same(reader.cuts, []);
+  reader.awaitsFlush = false;
+  await world.clock.advance(stallMs);
+  t.same(reader.cuts, ['SLOW_READER']);
+});
+
 t.test('outbox: a reader has more time for what it missed, and for what arrives meanwhile', async (t) => {
   const world = new World();
   for (let at = 0; at < 10; at++) world.send(1, 0, 'missed');

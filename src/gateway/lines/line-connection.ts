@@ -38,6 +38,8 @@ export interface LineTransport {
   readonly started: string;
   /** More is unsent than a slow reader may leave. */
   readonly lags: boolean;
+  /** See `Sink`. */
+  readonly awaitsFlush?: boolean;
   read(reader: LineReader): void;
   /** Whole lines, each with its end. Does nothing after `end`. */
   write(text: string, taken?: Taken): void;

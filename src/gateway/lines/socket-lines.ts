@@ -43,6 +43,10 @@ export class SocketLines implements LineTransport {
     return this.#splitter.started;
   }
 
+  get awaitsFlush(): boolean {
+    return this.#batch.taken.length > 0;
+  }
+
   get lags(): boolean {
     return this.#socket.writableLength > limits.outboxBytes;
   }

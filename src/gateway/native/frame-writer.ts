@@ -77,6 +77,10 @@ export class FrameWriter {
     return this.#socket.readyState === this.#socket.OPEN;
   }
 
+  get awaitsFlush(): boolean {
+    return this.#pushBytes > 0;
+  }
+
   get lags(): boolean {
     return this.#socket.bufferedAmount > limits.outboxBytes;
   }

@@ -39,6 +39,10 @@ export class NativeOutput implements Sink {
     this.#connection = connection;
   }
 
+  get awaitsFlush(): boolean {
+    return this.#writer.awaitsFlush;
+  }
+
   get lags(): boolean {
     return this.#writer.lags;
   }

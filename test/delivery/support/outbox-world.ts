@@ -133,6 +133,7 @@ export class Reader implements Sink {
   readonly #world: World;
   readonly account: number;
   readonly lags = false;
+  awaitsFlush = false;
   readonly seen: Push[] = [];
   readonly cuts: string[] = [];
   caughtUps: number[] = [];

@@ -182,6 +182,10 @@ export class DialectSession implements LineSession, Sink, DialectPort {
     });
   }
 
+  get awaitsFlush(): boolean {
+    return this.connection.transport.awaitsFlush === true;
+  }
+
   get lags(): boolean {
     return this.connection.transport.lags;
   }
