@@ -69,7 +69,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/gateway/native/reader-progress.ts': { sentRuns: [4, 8] },
   'src/gateway/reads/history.ts': { pageRecords: few },
   'src/gateway/reads/limited-store.ts': { storeReadsAtOnce: few },
-  'src/gateway/requests/writer-pacer.ts': { maxUndelivered: few },
+  'src/gateway/requests/writer-pacer.ts': { maxOverdue: few },
   'src/replication/formats/peer-frames.ts': { FRAME_TARGET_BYTES: fewEntriesBytes },
   'src/replication/membership/member-plan.ts': { CAUGHT_UP_ENTRIES: few },
   'src/replication/peers/peer-outbox.ts': { REPEATED_APPEND_BYTES: [1, 256] },

@@ -1,5 +1,4 @@
 import { atMost, type Clock } from '../../base/clock.ts';
-import { limits } from '../../base/limits.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import type { AccountId, Result } from '../../chat/vocabulary/types.ts';
 import type { Reply } from '../../protocol/requests.ts';
@@ -7,8 +6,8 @@ import type { SharedFloods } from './shared-floods.ts';
 
 /** The library waits this long, beyond the limit of an operation, before it repeats a request. */
 export const maxReceiptDelayMs = 2_000;
-/** A session's whole window, so that refusals begin only when late receipts are not enough. */
-export const maxUndelivered = limits.inFlightPerSession;
+/** More than a person writes or pastes during a flood. */
+export const maxOverdue = 256;
 
 const refusedKinds = new Set<Command['kind']>(['send', 'edit-message', 'delete-message', 'react']);
 
@@ -16,8 +15,8 @@ const refusedKinds = new Set<Command['kind']>(['send', 'edit-message', 'delete-m
 export class WriterPacer {
   readonly #floods: Pick<SharedFloods, 'endOf'>;
   readonly #clock: Clock;
-  /** Counts each account's messages and amendments since delivery fell behind. */
-  readonly #undelivered = new Map<AccountId, number>();
+  /** Counts each account's receipts that could not wait for the end of a flood, until that end. */
+  readonly #overdue = new Map<AccountId, number>();
 
   constructor(floods: Pick<SharedFloods, 'endOf'>, clock: Clock) {
     this.#floods = floods;
@@ -25,7 +24,7 @@ export class WriterPacer {
   }
 
   refuses(account: AccountId, command: Command): boolean {
-    return (this.#undelivered.get(account) ?? 0) >= maxUndelivered && refusedKinds.has(command.kind);
+    return (this.#overdue.get(account) ?? 0) >= maxOverdue && refusedKinds.has(command.kind);
   }
 
   delay(account: AccountId | undefined, result: Result, reply: Reply): Reply | Promise<Reply> {
@@ -33,16 +32,19 @@ export class WriterPacer {
     if (receipt?.kind !== 'sent' && receipt?.kind !== 'amended') return reply;
     const end = this.#floods.endOf(receipt.conversation);
     if (end === null) return reply;
-    if (account !== undefined) {
-      this.#count(account, 1);
-      void end.then(() => this.#count(account, -1));
-    }
-    return atMost(this.#clock, maxReceiptDelayMs, end).then(() => reply);
+    return atMost(this.#clock, maxReceiptDelayMs, end).then(() => {
+      const isOverdue = this.#floods.endOf(receipt.conversation) === end;
+      if (isOverdue && account !== undefined) {
+        this.#count(account, 1);
+        void end.then(() => this.#count(account, -1));
+      }
+      return reply;
+    });
   }
 
   #count(account: AccountId, change: number): void {
-    const count = (this.#undelivered.get(account) ?? 0) + change;
-    if (count === 0) this.#undelivered.delete(account);
-    else this.#undelivered.set(account, count);
+    const count = (this.#overdue.get(account) ?? 0) + change;
+    if (count === 0) this.#overdue.delete(account);
+    else this.#overdue.set(account, count);
   }
 }

@@ -3,7 +3,7 @@ import { maxQueued } from '../../../src/delivery/floods.ts';
 import { sliceReaders } from '../../../src/delivery/hub.ts';
 import { ConnectionContext } from '../../../src/gateway/connections/context.ts';
 import { announceMs, noteLifetimeMs } from '../../../src/gateway/requests/shared-floods.ts';
-import { maxReceiptDelayMs, maxUndelivered } from '../../../src/gateway/requests/writer-pacer.ts';
+import { maxOverdue, maxReceiptDelayMs } from '../../../src/gateway/requests/writer-pacer.ts';
 import type { ClientRequest } from '../../../src/protocol/operations.ts';
 import { createEdge } from '../../harness/edge.ts';
 import { FakeCluster } from '../../harness/fake-engine.ts';
@@ -62,9 +62,11 @@ for (const node of ['own', 'other'] as const) {
   t.test(
     `late receipts: a writer far ahead of the ${node} node is refused until it catches up`,
     async (t) => {
-      const { ann, bob, catchUp } = await scene(node);
-      const burst = Array.from({ length: maxUndelivered }, () => ann(toLobby));
+      const { clock, ann, bob, catchUp } = await scene(node);
+      const burst = Array.from({ length: maxOverdue }, () => ann(toLobby));
       t.match(await bob(toAnn), { kind: 'receipt' });
+      t.match(await ann(toAnn), { kind: 'receipt' }, 'not while late receipts may be enough');
+      await clock.advance(maxReceiptDelayMs);
       t.match(await ann(toAnn), { code: 'BUSY' });
       t.match(await bob(toAnn), { kind: 'receipt' }, 'other accounts are not');
       t.match(await ann({ op: 'create-group', group: 'team' }), { kind: 'receipt' }, 'nor are other changes');
