@@ -7,11 +7,11 @@ import type { ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
 import { conversationOf, type EventQueue } from './event-queue.ts';
 import type { Subscriber } from './subscriber.ts';
 
-/** A conversation floods the queue beyond both limits: events of all conversations, and its own deliveries. */
+/** A conversation is flooded if the queue has more than `events` in total, and more than `deliveries` of that conversation. */
 export const maxQueued = { events: 64, deliveries: 256 };
 /** A conversation's outboxes are checked once in so many messages, and once in so many amendments. */
 export const sampleEvery = 64;
-/** Of a conversation's readers. Less than half, because TCP divides a saturated link unevenly. */
+/** The share of readers that may be backlogged. Less than half, because TCP divides a saturated link unevenly. */
 const toleratedShare = 1 / 4;
 /** Fewer backlogged accounts are just slow readers. */
 export const minAccounts = 4;

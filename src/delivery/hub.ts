@@ -25,7 +25,7 @@ export const sliceReaders = 256;
 const runMessages = 64;
 /** Events that wait behind a large one. Beyond it every subscriber reads from the store. */
 export const waitingEvents = 10_000;
-/** Deliveries to smaller groups in one turn. Further events wait here, where a flood is noticed, rather than unapplied in the log. */
+/** Limits the deliveries of one turn to groups that fit in a slice. Further events are queued, so that `Floods` sees them. */
 export const unslicedPerTurn = 4_096;
 /** Replaces `crowdReaders` for events that had to wait. Deferred events share a round, and so a write to each reader: the hub catches up. */
 const crowdWhenBehind = { notices: sliceReaders, messages: sliceReaders };

@@ -23,7 +23,7 @@ import type { Subscriber } from './subscriber.ts';
 /** Live events that may wait behind a full window. Beyond it they are read from the store. */
 export const backlogMessages = 4_096;
 /** With more waiting events, the subscriber counts towards a flood. */
-export const backloggedMessages = 128;
+export const toleratedBacklog = 128;
 /** Disconnects a client that accepts nothing from a full window for this long. */
 export const stallMs = 1_000;
 /** Replaces `stallMs` until the client has its missed messages. A slow network needs many seconds for a window, on any connection. */
@@ -119,7 +119,7 @@ export class Outbox implements Subscriber {
 
   get isBacklogged(): boolean {
     const hasFallenBehind = this.#overflowed || (this.#isLive && this.#behind);
-    return this.#isPushing && (hasFallenBehind || this.#waiting() > backloggedMessages);
+    return this.#isPushing && (hasFallenBehind || this.#waiting() > toleratedBacklog);
   }
 
   message(push: Push): void {

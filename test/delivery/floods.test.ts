@@ -2,12 +2,12 @@ import t from 'tap';
 import type { ChatEvent } from '../../src/chat/vocabulary/types.ts';
 import { EventQueue } from '../../src/delivery/event-queue.ts';
 import { Floods, maxFloods, minAccounts, sampleEvery, sampleLifetimeMs } from '../../src/delivery/floods.ts';
-import { backloggedMessages, backlogMessages, Outbox } from '../../src/delivery/outbox.ts';
+import { backlogMessages, Outbox, toleratedBacklog } from '../../src/delivery/outbox.ts';
 import { textTo } from '../chat/support/world.ts';
 import { settle, VirtualClock } from '../harness/virtual-clock.ts';
 import { pushBytes, World } from './support/outbox-world.ts';
 
-const enough = backloggedMessages + 2 * sampleEvery;
+const enough = toleratedBacklog + 2 * sampleEvery;
 const numbers = (length: number): number[] => Array.from({ length }, (_, at) => at);
 
 /** A lobby with `fast` readers, and a slow connection for each entry of `slow`, which numbers its account. */
@@ -45,7 +45,7 @@ async function scene(slow: readonly number[], fast = 0) {
 
 t.test('floods: one lasts while more than a quarter of the readers are behind', async (t) => {
   const { write, speedUp, flooded } = await scene(numbers(minAccounts), 3 * minAccounts - 1);
-  write(backloggedMessages);
+  write(toleratedBacklog);
   t.same(flooded(), []);
   write(sampleEvery);
   t.same(flooded(), ['lobby']);

@@ -15,7 +15,7 @@ const refusedKinds = new Set<Command['kind']>(['send', 'edit-message', 'delete-m
 export class WriterPacer {
   readonly #floods: Pick<SharedFloods, 'endOf'>;
   readonly #clock: Clock;
-  /** Counts each account's receipts that could not wait for the end of a flood, until that end. */
+  /** For each account, the receipts that were delayed by the full `maxReceiptDelayMs` in floods that still last. */
   readonly #overdue = new Map<AccountId, number>();
 
   constructor(floods: Pick<SharedFloods, 'endOf'>, clock: Clock) {
