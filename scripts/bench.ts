@@ -14,6 +14,7 @@ import { compare, comparisonTable } from './support/bench/comparison.ts';
 import { comparisonPicture } from './support/bench/comparison-picture.ts';
 import { conclaveTarget } from './support/bench/conclave-target.ts';
 import { measureCrowd } from './support/bench/crowd.ts';
+import { measureFlood } from './support/bench/flood.ts';
 import { measureFootprint } from './support/bench/footprint.ts';
 import { measureGrowth } from './support/bench/growth.ts';
 import { withLibrary } from './support/bench/peer-libraries.ts';
@@ -22,7 +23,7 @@ import { measurePush } from './support/bench/push.ts';
 import { type BenchPlan, type BenchRow, runBench } from './support/bench/run.ts';
 import { measureScroll } from './support/bench/scroll.ts';
 import { measureSearch, type SearchRow } from './support/bench/search-load.ts';
-import { formatFacts } from './support/bench/table.ts';
+import { formatFacts, formatTable } from './support/bench/table.ts';
 import { filesystemOf } from './support/filesystem.ts';
 import { readCommandLine, runToEnd, withCluster } from './support/program.ts';
 
@@ -56,6 +57,7 @@ const program: Program = {
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
     { name: 'files', value: 'F', help: 'with --growth: it also holds F small files (default 0)' },
     { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
+    { name: 'flood', value: 'P', help: 'instead: longest delays while a bot floods a group of P people' },
     { name: 'push', value: 'P', help: 'instead: Web Push to P people, also through kills of the leader' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
     { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
@@ -69,6 +71,7 @@ const program: Program = {
 const levels = [1, 16, 64, 256, 1_024];
 const peerLevels = [1, 64, 256, 1_024];
 const fanOutLevels = [1, 16];
+const floodLevels = [1, 64, 1_024];
 const warmUpMs = 1_000;
 
 const { numbers, json, mode, picture, crowd, crowdConfig } = readCommandLine(program, (args) => ({
@@ -82,6 +85,7 @@ const { numbers, json, mode, picture, crowd, crowdConfig } = readCommandLine(pro
     search: args.integer('search', 1_000, 10_000_000) ?? 0,
     'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
     people: args.integer('people', 50, 10_000) ?? 0,
+    flood: args.integer('flood', 4, 10_000) ?? 0,
     push: args.integer('push', 50, 10_000) ?? 0,
     growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
     files: args.integer('files', 0, 1_000_000) ?? 0,
@@ -107,6 +111,7 @@ function modeOf(args: Arguments): () => Promise<number> {
     peers: peersOnly,
     people: peopleOnly,
     growth: growthOnly,
+    flood: floodOnly,
     push: pushOnly,
     idle: idleOnly,
     scroll: scrollOnly,
@@ -204,6 +209,13 @@ async function growthOnly(): Promise<number> {
     onCluster((empty) => measureGrowth({ grown, empty }, size, load, planOf([256]))),
   );
   return printFacts(figures);
+}
+
+async function floodOnly(): Promise<number> {
+  const plan = { ...planOf(floodLevels), members: numbers.flood, bytes: numbers.bytes };
+  const rows = await onCluster((cluster) => measureFlood(cluster, plan));
+  console.log(json ? JSON.stringify(rows) : formatTable(rows));
+  return 0;
 }
 
 async function pushOnly(): Promise<number> {
