@@ -106,7 +106,8 @@ export class Hub {
       if (event.kind === 'message' && this.#subscribers.size === 0) continue;
       // End sessions at once, ahead of waiting events.
       if (this.logins.handle(event)) continue;
-      if (this.#slicing || this.#unsliced >= unslicedPerTurn) this.#queue(event);
+      if (this.#skipsQueue(event)) this.#deliver(event);
+      else if (this.#slicing || this.#unsliced >= unslicedPerTurn) this.#queue(event);
       else if (this.#defer(event)) continue;
       else if (this.#isLarge(event)) this.#queue(event);
       else this.#deliver(event);
@@ -119,6 +120,13 @@ export class Hub {
 
   stop(): void {
     this.#deferred.stop();
+  }
+
+  /** These come in thousands and would overflow the queue. At most one account is told, and the order does not matter. */
+  #skipsQueue(event: ChatEvent): boolean {
+    if (event.kind !== 'cursor-advanced')
+      return event.kind === 'trimmed' || event.kind === 'account-registered';
+    return this.#view.conversation(event.advance.conversation)?.kind !== 'direct';
   }
 
   /** False if the event is not deferred. The account that caused it gets it at once. */

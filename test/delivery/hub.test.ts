@@ -4,6 +4,7 @@ import { encodeProposal } from '../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../src/chat/commands/registry.ts';
 import type { ChatEvent, Message } from '../../src/chat/vocabulary/types.ts';
 import { handedPerTurn } from '../../src/delivery/deferred-events.ts';
+import { conversationOf } from '../../src/delivery/event-queue.ts';
 import { Hub, sliceReaders, unslicedPerTurn, waitingEvents } from '../../src/delivery/hub.ts';
 import type { Subscriber } from '../../src/delivery/subscriber.ts';
 import { textOf, textTo } from '../chat/support/world.ts';
@@ -187,6 +188,25 @@ t.test('hub: when too many events wait, every reader is reset and continues from
   while (turn() > 0);
   t.ok(heard.every((lines) => lines.at(-1) === 'again'));
 });
+
+t.test(
+  "hub: a crowd's cursors do not overflow the queue; progress in a direct conversation waits",
+  async (t) => {
+    const { hub, heard, apply, publish, turn } = crowd(sliceReaders + 1);
+    const sendAndRead = (to: string): ChatEvent[] => {
+      const events = apply(1, textTo(to, to));
+      publish(events);
+      const conversation = events.map(conversationOf).find((id) => id !== null) ?? '';
+      return [{ kind: 'cursor-advanced', advance: { account: 2, conversation, delivered: 1, read: 1 } }];
+    };
+    const inGroup = sendAndRead('#team');
+    for (let count = 0; count < waitingEvents; count++) publish(inGroup);
+    t.equal(hub.waiting, 1);
+    publish(sendAndRead('user2'));
+    while (turn() > 0);
+    t.same(heard[0], ['#team', 'user2', '1 advanced']);
+  },
+);
 
 t.test('hub: a new member does not receive messages sent before it joined', async (t) => {
   const { hub, apply, publish } = crowd(3);
