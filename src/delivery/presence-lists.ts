@@ -113,6 +113,10 @@ export class RemoteList {
     return this.#accounts.since(account);
   }
 
+  get size(): number {
+    return this.#accounts.size;
+  }
+
   get mayHaveAccounts(): boolean {
     return this.#epoch === null || this.#accounts.size > 0;
   }

@@ -63,6 +63,13 @@ export class Presence {
     return this.#malformed;
   }
 
+  /** Counts an account once for each node that it is connected to. */
+  get onlineAtMost(): number {
+    let count = this.#connections.size;
+    for (const remote of this.#remotes.values()) count += remote.size;
+    return count;
+  }
+
   isOnline(account: AccountId): boolean {
     if (this.#connections.has(account)) return true;
     for (const remote of this.#remotes.values()) if (remote.has(account)) return true;

@@ -40,6 +40,7 @@ import { SharedEvents } from './native/shared-events.ts';
 import { Utilization } from './native/utilization.ts';
 import { limitReads } from './reads/limited-store.ts';
 import type { SearchPort } from './reads/message-search.ts';
+import { FanOutLimit } from './requests/fan-out-limit.ts';
 import type { HookServiceOptions } from './requests/hook-service.ts';
 import type { OutboundPorts } from './requests/outbound-service.ts';
 import { policyOf } from './requests/policy.ts';
@@ -135,7 +136,7 @@ export class Edge {
       store,
       presence,
       watchers,
-      pacer: new WriterPacer(floods, clock),
+      pacer: new WriterPacer(floods, new FanOutLimit({ view, presence, clock }), clock),
       hasher,
       clock,
       clusterClock,

@@ -1,7 +1,8 @@
 import { atMost, type Clock } from '../../base/clock.ts';
 import type { Command } from '../../chat/commands/registry.ts';
-import type { AccountId, Result } from '../../chat/vocabulary/types.ts';
+import type { AccountId, ConversationId, Result } from '../../chat/vocabulary/types.ts';
 import type { Reply } from '../../protocol/requests.ts';
+import type { FanOutLimit } from './fan-out-limit.ts';
 import type { SharedFloods } from './shared-floods.ts';
 
 /** The library waits this long, beyond the limit of an operation, before it repeats a request. */
@@ -14,12 +15,14 @@ const refusedKinds = new Set<Command['kind']>(['send', 'edit-message', 'delete-m
 /** Slows down writers who are faster than the delivery to their readers: by late receipts, which keep the order, and then by refusals. */
 export class WriterPacer {
   readonly #floods: Pick<SharedFloods, 'endOf'>;
+  readonly #limit: FanOutLimit;
   readonly #clock: Clock;
   /** For each account, the receipts that were delayed by the full `maxReceiptDelayMs` in floods that still last. */
   readonly #overdue = new Map<AccountId, number>();
 
-  constructor(floods: Pick<SharedFloods, 'endOf'>, clock: Clock) {
+  constructor(floods: Pick<SharedFloods, 'endOf'>, limit: FanOutLimit, clock: Clock) {
     this.#floods = floods;
+    this.#limit = limit;
     this.#clock = clock;
   }
 
@@ -30,16 +33,20 @@ export class WriterPacer {
   delay(account: AccountId | undefined, result: Result, reply: Reply): Reply | Promise<Reply> {
     const receipt = result.ok ? result.receipt : null;
     if (receipt?.kind !== 'sent' && receipt?.kind !== 'amended') return reply;
-    const end = this.#floods.endOf(receipt.conversation);
-    if (end === null) return reply;
-    return atMost(this.#clock, maxReceiptDelayMs, end).then(() => {
-      const isOverdue = this.#floods.endOf(receipt.conversation) === end;
-      if (isOverdue && account !== undefined) {
-        this.#count(account, 1);
-        void end.then(() => this.#count(account, -1));
-      }
-      return reply;
-    });
+    const { conversation } = receipt;
+    const limitMs = account === undefined ? 0 : this.#limit.charge(account, conversation, maxReceiptDelayMs);
+    if (limitMs === 0 && this.#floods.endOf(conversation) === null) return reply;
+    return this.#wait(account, conversation, limitMs).then(() => reply);
+  }
+
+  async #wait(account: AccountId | undefined, conversation: ConversationId, limitMs: number): Promise<void> {
+    if (limitMs > 0) await new Promise<void>((resolve) => this.#clock.after(limitMs, resolve));
+    const end = this.#floods.endOf(conversation);
+    if (end === null) return;
+    await atMost(this.#clock, maxReceiptDelayMs - limitMs, end);
+    if (this.#floods.endOf(conversation) !== end || account === undefined) return;
+    this.#count(account, 1);
+    void end.then(() => this.#count(account, -1));
   }
 
   #count(account: AccountId, change: number): void {

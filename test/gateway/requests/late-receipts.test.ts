@@ -2,6 +2,7 @@ import t from 'tap';
 import { maxQueued } from '../../../src/delivery/floods.ts';
 import { sliceReaders } from '../../../src/delivery/hub.ts';
 import { ConnectionContext } from '../../../src/gateway/connections/context.ts';
+import { burstMs, deliveriesPerMs } from '../../../src/gateway/requests/fan-out-limit.ts';
 import { announceMs, noteLifetimeMs } from '../../../src/gateway/requests/shared-floods.ts';
 import { maxOverdue, maxReceiptDelayMs } from '../../../src/gateway/requests/writer-pacer.ts';
 import type { ClientRequest } from '../../../src/protocol/operations.ts';
@@ -84,3 +85,26 @@ t.test('late receipts: a node that dies while it is behind delays nobody for lon
   await writing;
   t.equal(replies.length, total);
 });
+
+t.test(
+  'late receipts: a writer to a crowd on another node is limited before that reports a flood',
+  async (t) => {
+    const { clock, crowded, ann, bob, catchUp } = await scene('other');
+    await catchUp();
+    await catchUp();
+    const msEach = 2;
+    for (let at = 0; at < msEach * deliveriesPerMs; at++) crowded.delivery.presence.connect(100 + at);
+    await clock.advance(burstMs);
+    for (const round of ['first', 'after a pause']) {
+      let receipts = 0;
+      for (let at = 0; at < burstMs / msEach + 10; at++) void ann(toLobby).then(() => receipts++);
+      t.match(await bob(toLobby), { kind: 'receipt' }, 'another writer is not');
+      t.match(await ann(toAnn), { kind: 'receipt' }, 'nor is a small conversation');
+      t.equal(receipts, burstMs / msEach, round);
+      await clock.advance(5 * msEach);
+      t.equal(receipts, burstMs / msEach + 5);
+      await catchUp();
+      await clock.advance(burstMs);
+    }
+  },
+);
