@@ -9,6 +9,7 @@ import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
 import { hasMembers } from './audience.ts';
+import { EventQueue } from './event-queue.ts';
 import type { DeliveryView } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 import type { Subscriber } from './subscriber.ts';
@@ -18,7 +19,9 @@ import { SupersedingList } from './superseding-list.ts';
 export const crowdReaders = { notices: 512, messages: 2_048 };
 export type CrowdSizes = typeof crowdReaders;
 /** Further events are not deferred. */
-export const maxDeferredEvents = { all: 4_096, urgent: 256 };
+export const maxDeferredEvents = 4_096;
+/** About one window of an outbox. Beyond it, only a whole crowd's messages, edits and deletions are deferred, for later rounds. */
+export const urgentPerRound = 256;
 /** With more events the round is fast, so that it makes room before the limit is reached. */
 export const maxSlowEvents = 256;
 /** Further changes of people wait for later rounds. A calendar can set thousands of statuses at once, and each goes to every reader. */
@@ -41,7 +44,9 @@ export class DeferredEvents {
   readonly #clock: Clock;
   /** In log order. Urgent events have no subject. */
   readonly #events = new SupersedingList<DeferredEvent>();
-  #urgent = 0;
+  readonly #urgent = new EventQueue();
+  /** Their numbers in `#events`. */
+  readonly #urgentNumbers: number[] = [];
   #handed = 0;
   /** For later rounds, one for each person: readers get the current state. Empty while there are no events. */
   readonly #waitingPeople = new Map<AccountId, PersonChange>();
@@ -61,6 +66,16 @@ export class DeferredEvents {
     return this.#handed;
   }
 
+  /** Urgent events that wait for later rounds. */
+  get waiting(): number {
+    return Math.max(0, this.#urgent.length - urgentPerRound);
+  }
+
+  /** Urgent events of the conversation, in any round. */
+  countOf(conversation: ConversationId): number {
+    return this.#urgent.countOf(conversation);
+  }
+
   subscribe(reader: Subscriber): void {
     this.#readers.set(reader, this.#events.end);
   }
@@ -71,7 +86,7 @@ export class DeferredEvents {
 
   /** Call it in log order. Returns the account that caused the event, or null if the event is not deferred. */
   defer(event: ChatEvent, least: CrowdSizes): AccountId | null {
-    if (this.#readers.size < least.notices || this.#events.length >= maxDeferredEvents.all) return null;
+    if (this.#readers.size < least.notices || this.#events.length >= maxDeferredEvents) return null;
     if (event.kind === 'message') return this.#deferMessage(event, least);
     if (event.kind === 'amended') return this.#deferAmendment(event, least);
     return event.kind === 'changed' ? this.#deferChange(event.change, least) : null;
@@ -87,11 +102,11 @@ export class DeferredEvents {
 
   /** Stores the readers with the event, since the group may change or be deleted before delivery. False if it is not deferred. */
   deferGroupEvent(event: GroupEvent, readers: readonly Subscriber[], least: CrowdSizes): boolean {
-    const isFull = this.#urgent >= maxDeferredEvents.urgent || this.#events.length >= maxDeferredEvents.all;
+    const isFull = this.#urgent.length >= urgentPerRound || this.#events.length >= maxDeferredEvents;
     if (isFull || readers.length < least.messages) return false;
     const accounts = new Set(readers.map(({ account }) => account));
     this.#handed += readers.length;
-    this.#add(null, {
+    this.#addUrgent(event, {
       concerns: (account) => accounts.has(account),
       deliver: (reader) => reader.group(event),
     });
@@ -99,12 +114,13 @@ export class DeferredEvents {
   }
 
   /** Call it before giving the reader a later event: its cursor must not pass a deferred one. False if none concerned it. */
-  deliverTo(reader: Subscriber): boolean {
-    if (this.#events.length === 0) return false;
-    const next = this.#readers.get(reader) ?? this.#events.end;
-    if (next === this.#events.end) return false;
-    this.#readers.set(reader, this.#events.end);
-    const unseen = reader.wantsEveryReaction ? this.#events.allFrom(next) : this.#events.newestFrom(next);
+  deliverTo(reader: Subscriber, end = this.#events.end): boolean {
+    const events = this.#events;
+    if (events.length === 0) return false;
+    const next = this.#readers.get(reader) ?? end;
+    if (next >= end) return false;
+    this.#readers.set(reader, end);
+    const unseen = reader.wantsEveryReaction ? events.allBetween(next, end) : events.newestBetween(next, end);
     this.#handed += unseen.length;
     const due = unseen.filter(({ event }) => event.concerns(reader.account));
     for (const { event, isSuperseded } of due) event.deliver(reader, isSuperseded);
@@ -122,7 +138,7 @@ export class DeferredEvents {
     const { conversation: id, sequence, from } = event.message;
     if (!this.#takesUrgent(id, least)) return null;
     const push = messagePushOf(this.#view, event);
-    this.#add(null, {
+    this.#addUrgent(event, {
       concerns: (account) => {
         const conversation = this.#view.conversation(id);
         return conversation?.includes(account) === true && conversation.joinedBehind(account) < sequence;
@@ -138,10 +154,12 @@ export class DeferredEvents {
     if (!(isReaction ? this.#isCrowded(id, least.notices) : this.#takesUrgent(id, least))) return null;
     const push = livePushOf(this.#view, event);
     if (push === null) return null;
-    this.#add(isReaction ? `${id} ${sequence}` : null, {
+    const deferred: DeferredEvent = {
       concerns: (account) => this.#view.conversation(id)?.includes(account) === true,
       deliver: (reader) => reader.amended(push),
-    });
+    };
+    if (isReaction) this.#add(`${id} ${sequence}`, deferred);
+    else this.#addUrgent(event, deferred);
     return by;
   }
 
@@ -171,7 +189,7 @@ export class DeferredEvents {
   }
 
   #takesUrgent(id: ConversationId, least: CrowdSizes): boolean {
-    return this.#urgent < maxDeferredEvents.urgent && this.#isCrowded(id, least.messages);
+    return this.#isCrowded(id, (this.#urgent.length < urgentPerRound ? least : crowdReaders).messages);
   }
 
   /** Whether the node has at least so many readers, and the conversation so many members. */
@@ -179,21 +197,31 @@ export class DeferredEvents {
     return this.#readers.size >= least && hasMembers(this.#view.conversation(id), least);
   }
 
+  #addUrgent(event: ChatEvent, deferred: DeferredEvent): void {
+    this.#urgent.push(event);
+    this.#urgentNumbers.push(this.#events.end);
+    this.#add(null, deferred);
+  }
+
   #add(subject: string | null, event: DeferredEvent): void {
-    if (subject === null) this.#urgent += 1;
     this.#events.add(subject, event);
     // A round runs whenever there are events.
     if (this.#events.length === 1) this.#beginRound();
   }
 
+  /** The number of the first event that this round does not deliver. Never decreases. */
+  get #roundLimit(): number {
+    return this.#urgentNumbers[urgentPerRound] ?? this.#events.end;
+  }
+
   #beginRound(): void {
-    this.#scheduleStep(this.#readers.keys(), this.#events.end);
+    this.#scheduleStep(this.#readers.keys(), this.#roundLimit);
   }
 
   /** The round brings all readers to the event numbered `end`, or further. */
   #scheduleStep(readers: Iterator<Subscriber>, end: number): void {
     const step = (): void => this.#step(readers, end);
-    if (this.#urgent > 0 || this.#events.length > maxSlowEvents) this.#turn(step);
+    if (this.#urgent.length > 0 || this.#events.length > maxSlowEvents) this.#turn(step);
     else this.#pause = this.#clock.after(roundStep.pauseMs, step);
   }
 
@@ -205,7 +233,7 @@ export class DeferredEvents {
         this.#endRound(end);
         return;
       }
-      if (this.deliverTo(next.value)) served++;
+      if (this.deliverTo(next.value, this.#roundLimit)) served++;
       if (this.#handed >= mostHanded) break;
     }
     this.#scheduleStep(readers, end);
@@ -213,7 +241,9 @@ export class DeferredEvents {
 
   #endRound(end: number): void {
     const delivered = this.#events.removeBefore(end);
-    this.#urgent -= delivered.filter(({ subject }) => subject === null).length;
+    const urgent = delivered.filter(({ subject }) => subject === null).length;
+    this.#urgent.removeFirst(urgent);
+    this.#urgentNumbers.splice(0, urgent);
     if (this.#events.length > 0) this.#beginRound();
     this.#peopleInRound = 0;
     this.#admitPeople();

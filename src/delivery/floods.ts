@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../base/clock.ts';
 import type { ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
-import { conversationOf, type EventQueue } from './event-queue.ts';
+import { conversationOf } from './event-queue.ts';
 import type { Subscriber } from './subscriber.ts';
 
 /** A conversation is flooded if the queue has more than `events` in total, and more than `deliveries` of that conversation. */
@@ -21,7 +21,9 @@ export const sampleLifetimeMs = 10_000;
 export const maxFloods = 64;
 
 export interface FloodPorts {
-  readonly queue: Pick<EventQueue, 'length' | 'countOf'>;
+  /** See `Hub.waiting`. */
+  readonly waiting: () => number;
+  readonly undeliveredIn: (conversation: ConversationId) => number;
   readonly readersOf: (
     conversation: ConversationId,
   ) => readonly Pick<Subscriber, 'account' | 'isBacklogged'>[];
@@ -49,7 +51,7 @@ export class Floods {
     }
   }
 
-  /** Call it after the event has entered the queue. */
+  /** Call it after the event is queued or deferred. */
   queued(event: ChatEvent): void {
     const conversation = conversationOf(event);
     if (conversation === null || this.#floods.has(conversation)) return;
@@ -72,9 +74,9 @@ export class Floods {
   }
 
   #fillsQueue(conversation: ConversationId): boolean {
-    const { queue, readersOf } = this.#ports;
-    if (queue.length <= maxQueued.events) return false;
-    return queue.countOf(conversation) * readersOf(conversation).length > maxQueued.deliveries;
+    const { waiting, undeliveredIn, readersOf } = this.#ports;
+    if (waiting() <= maxQueued.events) return false;
+    return undeliveredIn(conversation) * readersOf(conversation).length > maxQueued.deliveries;
   }
 
   #fillsOutboxes(conversation: ConversationId): boolean {

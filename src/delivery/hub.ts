@@ -46,6 +46,7 @@ export class Hub {
   readonly #waiting = new EventQueue();
   #slicing = false;
   #unsliced = 0;
+  #mostHanded = 0;
   #overflows = 0;
 
   /** `index`: entries up to it count as delivered. `turn` runs the action once, after other pending work. */
@@ -57,15 +58,16 @@ export class Hub {
     this.#audience = new Audience(view, new MemberSelection(this.#byAccount));
     this.#deferred = new DeferredEvents(view, turn, clock);
     this.floods = new Floods({
-      queue: this.#waiting,
+      waiting: () => this.waiting,
+      undeliveredIn: (id) => this.#waiting.countOf(id) + this.#deferred.countOf(id),
       readersOf: (id) => this.#audience.membersOf(id),
       clock,
     });
   }
 
-  /** Number of events that wait behind a large one. */
+  /** Number of events that wait behind a large one, or for a later round through a crowd. */
   get waiting(): number {
-    return this.#waiting.length;
+    return this.#waiting.length + this.#deferred.waiting;
   }
 
   /** How often a client was too slow for its outbox and had to read from the store. */
@@ -100,14 +102,14 @@ export class Hub {
   publish(applied: { readonly index: number; readonly events: readonly ChatEvent[] }): void {
     assert(applied.index >= this.#index, 'applied entries are reported in log order');
     this.#index = applied.index;
-    this.#unsliced = 0;
+    this.#beginTurn();
     this.floods.sample(applied.events);
     for (const event of applied.events) {
       if (event.kind === 'message' && this.#subscribers.size === 0) continue;
       // End sessions at once, ahead of waiting events.
       if (this.logins.handle(event)) continue;
       if (this.#skipsQueue(event)) this.#deliver(event);
-      else if (this.#slicing || this.#unsliced >= unslicedPerTurn) this.#queue(event);
+      else if (this.#slicing || this.#isTurnSpent) this.#queue(event);
       else if (this.#defer(event)) continue;
       else if (this.#isLarge(event)) this.#queue(event);
       else this.#deliver(event);
@@ -120,6 +122,15 @@ export class Hub {
 
   stop(): void {
     this.#deferred.stop();
+  }
+
+  #beginTurn(): void {
+    this.#unsliced = 0;
+    this.#mostHanded = this.#deferred.handed + handedPerTurn;
+  }
+
+  get #isTurnSpent(): boolean {
+    return this.#unsliced >= unslicedPerTurn || this.#deferred.handed >= this.#mostHanded;
   }
 
   /** These come in thousands and would overflow the queue. At most one account is told, and the order does not matter. */
@@ -138,8 +149,10 @@ export class Hub {
       return isDeferred;
     }
     const by = this.#deferred.defer(event, least);
-    if (by !== null) this.#notifyAccount(by, (own) => this.#deferred.deliverTo(own));
-    return by !== null;
+    if (by === null) return false;
+    this.floods.queued(event);
+    this.#notifyAccount(by, (own) => this.#deferred.deliverTo(own));
+    return true;
   }
 
   /** A snapshot replaced the state: every subscriber reads from the store, from its own position. */
@@ -284,13 +297,12 @@ export class Hub {
   /** Delivers waiting events, up to the first slice of the next large one. */
   #drain(least: CrowdSizes): void {
     this.#slicing = false;
-    this.#unsliced = 0;
-    const mostHanded = this.#deferred.handed + handedPerTurn;
+    this.#beginTurn();
     let sentCount = 0;
     while (!this.#slicing) {
       const event = this.#waiting.at(sentCount);
       if (event === undefined) break;
-      if (this.#deferred.handed >= mostHanded || this.#unsliced >= unslicedPerTurn) {
+      if (this.#isTurnSpent) {
         this.#slicing = true;
         this.#turn(() => this.#drain(crowdWhenBehind));
       } else if (this.#defer(event, least)) sentCount += 1;

@@ -37,12 +37,13 @@ export class SupersedingList<Event> {
     this.#newest.push(entry);
   }
 
-  allFrom(number: number): readonly ListEntry<Event>[] {
-    return this.#all.slice(positionOf(this.#all, number));
+  /** Excludes `end`. */
+  allBetween(start: number, end: number): readonly ListEntry<Event>[] {
+    return this.#all.slice(positionOf(this.#all, start), positionOf(this.#all, end));
   }
 
-  newestFrom(number: number): readonly ListEntry<Event>[] {
-    return this.#newest.slice(positionOf(this.#newest, number));
+  newestBetween(start: number, end: number): readonly ListEntry<Event>[] {
+    return this.#newest.slice(positionOf(this.#newest, start), positionOf(this.#newest, end));
   }
 
   /** Returns the removed entries. */

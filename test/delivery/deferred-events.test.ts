@@ -1,9 +1,11 @@
 import t from 'tap';
 import {
   crowdReaders,
+  handedPerTurn,
   maxDeferredEvents,
   maxSlowEvents,
   peoplePerRound,
+  urgentPerRound,
 } from '../../src/delivery/deferred-events.ts';
 import { Outbox } from '../../src/delivery/outbox.ts';
 import type { AmendmentPush } from '../../src/delivery/ports.ts';
@@ -112,7 +114,7 @@ t.test('deferred events: the members of a crowded group get its newest pins and 
 t.test('deferred events: a pin that cannot be deferred does not overtake one that is', async (t) => {
   const { world, ann, message, react, settled, readers } = await announced(crowdReaders.notices);
   world.append(ann, { kind: 'pin', message, pinned: true });
-  for (let count = 1; count < maxDeferredEvents.all; count++) react('a', count % 2 === 1);
+  for (let count = 1; count < maxDeferredEvents; count++) react('a', count % 2 === 1);
   world.append(ann, { kind: 'pin', message, pinned: false });
   await settled();
   await world.clock.advance(roundMs);
@@ -129,12 +131,11 @@ t.test(
         kind: 'set-status',
         text: 'a',
       });
-    for (let at = 0; at < maxDeferredEvents.all; at++)
-      world.append(bob, { kind: 'set-status', text: `${at}` });
+    for (let at = 0; at < maxDeferredEvents; at++) world.append(bob, { kind: 'set-status', text: `${at}` });
     world.append(ann, textTo('cleo', 'direct'));
     world.apply();
     t.equal(readers.cleo.indexOf('direct'), peoplePerRound);
-    t.equal(readers.bob.length, maxDeferredEvents.all, 'their author at once');
+    t.equal(readers.bob.length, maxDeferredEvents, 'their author at once');
     await world.clock.advance(6 * roundMs);
     t.equal(readers.cleo.filter((seen) => seen === 'person').length, people + 1);
   },
@@ -182,7 +183,7 @@ t.test('deferred events: superseded reactions do not make a round longer', async
   await world.clock.advance(fastRoundMs);
   const last = listen(world.engine.machine.accountByName('absent0')?.id ?? 0);
   await world.clock.advance(1);
-  const count = maxDeferredEvents.all - 1;
+  const count = maxDeferredEvents - 1;
   for (let at = 0; at < count; at++)
     world.append(ann, { kind: 'react', message, reaction: 'a', present: at % 2 === 0 });
   world.apply();
@@ -192,14 +193,14 @@ t.test('deferred events: superseded reactions do not make a round longer', async
 
 t.test('deferred events: those above the limit come in order, and later ones wait again', async (t) => {
   const { world, ann, react, settled, readers } = await announced(crowdReaders.notices);
-  for (let at = 0; at < maxDeferredEvents.all; at++) react('a', at % 2 === 0);
+  for (let at = 0; at < maxDeferredEvents; at++) react('a', at % 2 === 0);
   react('b');
   world.append(ann, textTo('cleo', 'direct'));
   world.apply();
   t.same(readers.cleo, []);
   await world.clock.advance(2 * roundMs);
   t.same(readers.cleo.splice(0), ['b', 'direct']);
-  t.equal(readers.irc.length, maxDeferredEvents.all + 2);
+  t.equal(readers.irc.length, maxDeferredEvents + 2);
   react('c');
   await settled();
   t.same(readers.cleo, []);
@@ -254,3 +255,41 @@ t.test(
     t.same(seen, { dan: ['member-joined', 'group-renamed'], eve: [] });
   },
 );
+
+t.test(
+  'deferred events: a flood to a whole crowd takes several rounds, and delays no other message',
+  async (t) => {
+    const { world, ann, listen, readers } = await announced(crowdReaders.messages);
+    await world.clock.advance(fastRoundMs);
+    const last = listen(world.engine.machine.accountByName('absent0')?.id ?? 0);
+    await world.clock.advance(1);
+    const texts = Array.from({ length: 2 * urgentPerRound }, (_, at) => `${at}`);
+    for (const text of texts) world.append(ann, textTo(group, text));
+    world.append(ann, textTo('cleo', 'direct'));
+    world.apply();
+    t.same([readers.cleo, last], [[...texts, 'direct'], []]);
+    t.equal(world.hub.floods.refresh().length, 1);
+    const lengths = new Set<number>();
+    for (let turn = 0; turn < 2 * fastRoundMs; turn++) {
+      await world.clock.advance(1);
+      lengths.add(last.length);
+    }
+    t.ok(lengths.has(urgentPerRound));
+    t.same([last, readers.cleo.length, world.hub.floods.refresh()], [texts, texts.length + 1, []]);
+  },
+);
+
+t.test('deferred events: messages whose readers first need a whole flood take several turns', async (t) => {
+  const { world, ann, listen, readers } = await announced(crowdReaders.messages);
+  const others = Array.from({ length: handedPerTurn / urgentPerRound }, (_, at) => `absent${at}`);
+  for (const name of others) listen(world.engine.machine.accountByName(name)?.id ?? 0);
+  await world.clock.advance(fastRoundMs);
+  for (let at = 0; at < urgentPerRound; at++) world.append(ann, textTo(group, 'flood'));
+  world.apply();
+  for (const name of others) world.append(ann, textTo(name, 'direct'));
+  world.append(ann, textTo('cleo', 'direct'));
+  world.applyTogether();
+  t.same(readers.cleo, []);
+  await world.clock.advance(2);
+  t.equal(readers.cleo.indexOf('direct'), urgentPerRound);
+});

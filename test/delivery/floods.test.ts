@@ -1,6 +1,5 @@
 import t from 'tap';
 import type { ChatEvent } from '../../src/chat/vocabulary/types.ts';
-import { EventQueue } from '../../src/delivery/event-queue.ts';
 import { Floods, maxFloods, minAccounts, sampleEvery, sampleLifetimeMs } from '../../src/delivery/floods.ts';
 import { backlogMessages, Outbox, toleratedBacklog } from '../../src/delivery/outbox.ts';
 import { textTo } from '../chat/support/world.ts';
@@ -99,7 +98,12 @@ t.test('floods: slow readers prolong one only while it is written', async (t) =>
 
 t.test('floods: their number is limited', async (t) => {
   const readersOf = () => numbers(minAccounts).map((account) => ({ account, isBacklogged: true }));
-  const floods = new Floods({ queue: new EventQueue(), readersOf, clock: new VirtualClock() });
+  const floods = new Floods({
+    waiting: () => 0,
+    undeliveredIn: () => 0,
+    readersOf,
+    clock: new VirtualClock(),
+  });
   const messages = numbers(2 * maxFloods).map((at) => ({ conversation: `g:${at}`, sequence: sampleEvery }));
   floods.sample(messages.map((message) => ({ kind: 'message', message }) as ChatEvent));
   t.equal(floods.refresh().length, maxFloods);

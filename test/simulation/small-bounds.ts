@@ -34,8 +34,8 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/delivery/deferred-events.ts': {
     'crowdReaders.notices': [1, 2],
     'crowdReaders.messages': [1, 2],
-    'maxDeferredEvents.all': few,
-    'maxDeferredEvents.urgent': few,
+    maxDeferredEvents: few,
+    urgentPerRound: few,
     maxSlowEvents: few,
     handedPerTurn: few,
   },
@@ -69,6 +69,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/gateway/native/reader-progress.ts': { sentRuns: [4, 8] },
   'src/gateway/reads/history.ts': { pageRecords: few },
   'src/gateway/reads/limited-store.ts': { storeReadsAtOnce: few },
+  'src/gateway/requests/fan-out-limit.ts': { deliveriesPerMs: few, burstMs: [0, 0], minReaders: [1, 2] },
   'src/gateway/requests/writer-pacer.ts': { maxOverdue: few },
   'src/replication/formats/peer-frames.ts': { FRAME_TARGET_BYTES: fewEntriesBytes },
   'src/replication/membership/member-plan.ts': { CAUGHT_UP_ENTRIES: few },

@@ -115,6 +115,13 @@ export class World {
     this.publish();
   }
 
+  /** Publishes all entries as one batch. */
+  applyTogether(): void {
+    this.engine.applyAll();
+    const events = this.#unpublished.splice(0).flatMap((applied) => applied.events);
+    this.hub.publish({ index: this.engine.index, events });
+  }
+
   publish(): void {
     for (const applied of this.#unpublished.splice(0)) this.hub.publish(applied);
   }
