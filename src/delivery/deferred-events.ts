@@ -28,12 +28,15 @@ export const maxSlowEvents = 256;
 export const peoplePerRound = 100;
 /** A loop over readers ends its turn when `handed` has grown by this much. */
 export const handedPerTurn = 8_192;
+/** A long text counts as one more event for every so many characters. Otherwise a round outruns the writes, and others wait behind those. */
+const charactersPerEvent = 256;
 /** A step of a round ends after so many readers that got an event, or so many in all. A slow round pauses between steps. */
 const roundStep = { served: 32, visited: 256, pauseMs: 32 };
 
 type PersonChange = StateChange & { readonly what: 'person' };
 
 interface DeferredEvent {
+  readonly text?: string;
   concerns(account: AccountId): boolean;
   deliver(reader: Subscriber, isSuperseded: boolean): void;
 }
@@ -123,7 +126,10 @@ export class DeferredEvents {
     const unseen = reader.wantsEveryReaction ? events.allBetween(next, end) : events.newestBetween(next, end);
     this.#handed += unseen.length;
     const due = unseen.filter(({ event }) => event.concerns(reader.account));
-    for (const { event, isSuperseded } of due) event.deliver(reader, isSuperseded);
+    for (const { event, isSuperseded } of due) {
+      this.#handed += Math.floor((event.text?.length ?? 0) / charactersPerEvent);
+      event.deliver(reader, isSuperseded);
+    }
     return due.length > 0;
   }
 
@@ -135,10 +141,11 @@ export class DeferredEvents {
   }
 
   #deferMessage(event: MessageEvent, least: CrowdSizes): AccountId | null {
-    const { conversation: id, sequence, from } = event.message;
+    const { conversation: id, sequence, from, body } = event.message;
     if (!this.#takesUrgent(id, least)) return null;
     const push = messagePushOf(this.#view, event);
     this.#addUrgent(event, {
+      text: body.kind === 'text' ? body.text : '',
       concerns: (account) => {
         const conversation = this.#view.conversation(id);
         return conversation?.includes(account) === true && conversation.joinedBehind(account) < sequence;
@@ -155,6 +162,7 @@ export class DeferredEvents {
     const push = livePushOf(this.#view, event);
     if (push === null) return null;
     const deferred: DeferredEvent = {
+      text: change.kind === 'text' ? change.text : '',
       concerns: (account) => this.#view.conversation(id)?.includes(account) === true,
       deliver: (reader) => reader.amended(push),
     };

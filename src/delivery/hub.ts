@@ -35,6 +35,8 @@ type Action = (subscriber: Subscriber) => void;
 export class Hub {
   readonly logins: LoginWatches;
   readonly floods: Floods;
+  /** Outboxes count themselves here while events wait behind their full window. */
+  stalledReaders = 0;
   readonly #view: DeliveryView;
   readonly #turn: (action: () => void) => void;
   readonly #subscribers = new Set<Subscriber>();

@@ -28,6 +28,8 @@ export const toleratedBacklog = 128;
 export const stallMs = 1_000;
 /** Replaces `stallMs` until the client has its missed messages. A slow network needs many seconds for a window, on any connection. */
 export const catchUpStallMs = 60_000;
+/** If so many clients stall at once, the cause is probably a link that they share. They get `catchUpStallMs`: reconnecting would add to its load. */
+export const congestedReaders = 8;
 /** Poll interval for a client that has missed hints. Replies can fill its connection too, and `taken` does not report when they are sent. */
 export const missedCheckMs = 250;
 const pauseMs = 5;
@@ -88,6 +90,8 @@ export class Outbox implements Subscriber {
   #isDelivering = false;
   /** The window was empty after the first catch-up. */
   #isLive = false;
+  /** It has stalled together with others since the window was last empty. */
+  #isCongested = false;
   #closed = false;
   /** False once it is closed, or passes on hints only. */
   #isPushing = true;
@@ -183,8 +187,7 @@ export class Outbox implements Subscriber {
   taken(bytes: number): void {
     if (bytes === 0) return;
     this.#window -= bytes;
-    this.#stall?.cancel();
-    this.#stall = null;
+    this.#endStall();
     if (this.#isDelivering) return;
     if (this.#missedCheck !== null) this.#reportMissed();
     this.#pump();
@@ -201,7 +204,7 @@ export class Outbox implements Subscriber {
   /** Stops messages and amendments; hints continue. */
   endPushes(): void {
     this.#isPushing = false;
-    this.#stall?.cancel();
+    this.#endStall();
     this.#backlog = [];
     this.#wakeReader();
   }
@@ -326,14 +329,27 @@ export class Outbox implements Subscriber {
   /** Runs while the window is full and something waits behind it. */
   #watchStall(): void {
     this.#isLive ||= !this.#behind && this.#window === 0;
+    this.#isCongested &&= this.#window > 0;
     const stuck = this.#window >= limits.outboxBytes && (this.#behind || this.#waiting() > 0);
     if (!stuck || this.#stall !== null || !this.#isPushing) return;
-    const limitMs = this.#isLive ? (this.#sink.stallMs ?? stallMs) : catchUpStallMs;
-    this.#stall = this.#ports.clock.after(limitMs, () => {
-      this.#stall = null;
-      if (this.#sink.awaitsFlush === true) this.#watchStall();
+    const { hub, clock } = this.#ports;
+    hub.stalledReaders += 1;
+    this.#isCongested ||= hub.stalledReaders >= congestedReaders;
+    const isPatient = !this.#isLive || this.#isCongested;
+    this.#stall = clock.after(isPatient ? catchUpStallMs : (this.#sink.stallMs ?? stallMs), () => {
+      const getsMoreTime =
+        this.#sink.awaitsFlush === true || (!isPatient && hub.stalledReaders >= congestedReaders);
+      this.#endStall();
+      if (getsMoreTime) this.#watchStall();
       else this.#cut('SLOW_READER');
     });
+  }
+
+  #endStall(): void {
+    if (this.#stall === null) return;
+    this.#stall.cancel();
+    this.#stall = null;
+    this.#ports.hub.stalledReaders -= 1;
   }
 
   #cut(code: ErrorCode, cause?: unknown): void {

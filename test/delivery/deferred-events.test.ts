@@ -293,3 +293,15 @@ t.test('deferred events: messages whose readers first need a whole flood take se
   await world.clock.advance(2);
   t.equal(readers.cleo.indexOf('direct'), urgentPerRound);
 });
+
+t.test('deferred events: a turn of a round takes fewer long messages than short ones', async (t) => {
+  const isServedInTime = async (text: string): Promise<boolean> => {
+    const { world, ann, readers } = await announced(crowdReaders.messages);
+    await world.clock.advance(fastRoundMs);
+    for (let at = 0; at < urgentPerRound; at++) world.append(ann, textTo(group, text));
+    world.apply();
+    await world.clock.advance(fastRoundMs);
+    return readers.cleo.length > 0;
+  };
+  t.same([await isServedInTime('x'), await isServedInTime('x'.repeat(4_000))], [true, false]);
+});

@@ -1,7 +1,13 @@
 import fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
-import { catchUpStallMs, missedCheckMs, Outbox, stallMs } from '../../src/delivery/outbox.ts';
+import {
+  catchUpStallMs,
+  congestedReaders,
+  missedCheckMs,
+  Outbox,
+  stallMs,
+} from '../../src/delivery/outbox.ts';
 import { SharedReads } from '../../src/delivery/shared-reads.ts';
 import type { StateStore } from '../../src/store/state-store.ts';
 import { textOf } from '../chat/support/world.ts';
@@ -146,6 +152,40 @@ t.test('outbox: a reader is not disconnected while the node has yet to write to 
   reader.awaitsFlush = false;
   await world.clock.advance(stallMs);
   t.same(reader.cuts, ['SLOW_READER']);
+});
+
+t.test('outbox: readers that stall together have more time, until each has caught up', async (t) => {
+  const world = new World();
+  const open = (): Reader => {
+    const reader = new Reader(world, world.accounts[0] ?? 0);
+    reader.open();
+    return reader;
+  };
+  const [dead, ...others] = [open(), ...Array.from({ length: congestedReaders - 1 }, open)] as const;
+  const burst = async (): Promise<void> => {
+    await settle();
+    for (let at = 0; at < 10; at++) world.send(1, 0, 'x');
+    world.apply();
+    await world.clock.advance(stallMs);
+  };
+  await burst();
+  for (const reader of others) {
+    while (reader.queued > 0) {
+      reader.take(1);
+      if (reader.queued === 5) await world.clock.advance(stallMs);
+    }
+  }
+  t.same(
+    [dead, ...others].flatMap(({ cuts }) => cuts),
+    [],
+  );
+  await world.clock.advance(catchUpStallMs);
+  t.same([dead.cuts, world.hub.stalledReaders], [['SLOW_READER'], 0]);
+  await burst();
+  t.ok(
+    others.every(({ cuts }) => cuts.length === 1),
+    'fewer have the usual time',
+  );
 });
 
 t.test('outbox: a reader has more time for what it missed, and for what arrives meanwhile', async (t) => {

@@ -54,7 +54,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
     'crowdWhenBehind.notices': [1, 2],
     'crowdWhenBehind.messages': [1, 2],
   },
-  'src/delivery/outbox.ts': { backlogMessages: few, toleratedBacklog: [0, 2] },
+  'src/delivery/outbox.ts': { backlogMessages: few, toleratedBacklog: [0, 2], congestedReaders: few },
   'src/delivery/presence.ts': { frameAccounts: few },
   'src/delivery/recent-messages.ts': { maxRecentBytes: [512, 8_192] },
   'src/delivery/record-pacer.ts': { largePageBytes: few, bytesPerTurn: fewEntriesBytes },
