@@ -3,6 +3,7 @@ import { comparisonTable, medianRows } from '../../scripts/support/bench/compari
 import { comparisonPicture } from '../../scripts/support/bench/comparison-picture.ts';
 import { conclaveTarget } from '../../scripts/support/bench/conclave-target.ts';
 import { openClient, openPage } from '../../scripts/support/bench/crowd-members.ts';
+import { measureFlood } from '../../scripts/support/bench/flood.ts';
 import { measureExport } from '../../scripts/support/bench/growth.ts';
 import { measurePauses } from '../../scripts/support/bench/pauses.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
@@ -94,4 +95,13 @@ t.test('bench: the load generator measures a cluster, and its failure is reporte
     runBench({ ...target, loadCommand: [process.execPath, '--eval', ''] }, plan, () => undefined),
     /the load generator failed: it ended/,
   );
+});
+
+t.test("bench: during a flood, all readers stay connected and a person's messages arrive", async (t) => {
+  const cluster = await RealCluster.start({ label: 'flood' });
+  t.teardown(() => cluster.dispose());
+  const plan = { members: 300, inFlight: [1_024], measureMs: 300, bytes: 20 };
+  t.match(await measureFlood(cluster, plan), [
+    { failed: 0, outsiderMs: Number, memberMs: Number, smallGroupMs: Number, sameGroupMs: Number },
+  ]);
 });
