@@ -4,7 +4,7 @@ import { type ErrorCode, errorTable } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { Part } from '../protocol/compact-frames.ts';
 import type { ClientRequest } from '../protocol/operations.ts';
-import { isPipelined, isRead } from '../protocol/request-kinds.ts';
+import { isLogin, isPipelined, isRead } from '../protocol/request-kinds.ts';
 import type { Reply, Success } from '../protocol/requests.ts';
 
 export interface Pending {
@@ -66,6 +66,14 @@ function nativeForm(request: ClientRequest): ClientRequest {
 
 export function isCertainlyUndone({ state, uncertain }: Pending): boolean {
   return state !== 'sent' && !uncertain;
+}
+
+export function outcomeWithoutSession(pending: Pending, wasLoggedIn: boolean): Reply {
+  const { request } = pending;
+  const needsLogin = !isLogin(request) && request.op !== 'register' && request.op !== 'reset-password';
+  return needsLogin && !wasLoggedIn && isCertainlyUndone(pending)
+    ? { kind: 'rejection', code: 'AUTH_REQUIRED', text: errorTable.AUTH_REQUIRED.text }
+    : { kind: 'unknown', text: errorTable.SESSION_EXPIRED.text };
 }
 
 export function outcomeWhenGivenUp(pending: Pending): Reply {

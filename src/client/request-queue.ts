@@ -22,6 +22,7 @@ import {
   isCertainlyUndone,
   isPlainSend,
   outcomeWhenGivenUp,
+  outcomeWithoutSession,
   type Pending,
   partOf,
   pendingOf,
@@ -252,9 +253,9 @@ export class RequestQueue {
 
   /**
    * The session is gone; numbering restarts at 1. A logout succeeds. A login, and a registration that certainly had no effect, is repeated
-   * once in the next session. Other changes end as unknown. Reads are repeated.
+   * once in the next session. Other changes end as unknown, unless they only lacked a login. Reads are repeated.
    */
-  loseSession(): void {
+  loseSession(wasLoggedIn: boolean): void {
     const requeued: Pending[] = [];
     for (const pending of this.#changes.values()) {
       const { op } = pending.request;
@@ -262,7 +263,7 @@ export class RequestQueue {
       else if (!pending.restarted && (op === 'login' || (op === 'register' && isCertainlyUndone(pending)))) {
         pending.restarted = true;
         requeued.push(pending);
-      } else pending.settle({ kind: 'unknown', text: errorTable.SESSION_EXPIRED.text });
+      } else pending.settle(outcomeWithoutSession(pending, wasLoggedIn));
     }
     requeued.push(...this.#reads.values());
     for (const pending of requeued) Object.assign(pending, { number: 0, state: 'queued', attempts: 0 });

@@ -160,6 +160,7 @@ export class SessionKeeper {
   /** Replaces the session by a new one, which is not logged in. */
   #replace(): void {
     const { queue, inbox, acknowledger } = this.#host;
+    const wasLoggedIn = this.#user !== null;
     acknowledger.flush();
     this.#session = newSession(this.#secrets);
     this.#isAdopted = false;
@@ -168,7 +169,7 @@ export class SessionKeeper {
     inbox.reset(undefined);
     acknowledger.reset();
     this.#isReplacing = true;
-    queue.loseSession();
+    queue.loseSession(wasLoggedIn);
     this.#isReplacing = false;
     this.#host.ended();
     this.#host.reconnect();

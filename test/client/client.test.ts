@@ -935,6 +935,14 @@ t.test(
   },
 );
 
+t.test('client: a message before any login is rejected, and a login works afterwards', async (t) => {
+  const { clock, cluster, client } = world();
+  await within(clock, 100, client.register('ann', 'pw'));
+  cluster.forgetSessions();
+  t.match(await within(clock, 100, client.send('ann', 'x')), { kind: 'rejection', code: 'AUTH_REQUIRED' });
+  t.match(await within(clock, 100, client.login('ann', 'pw')), { kind: 'receipt' });
+});
+
 t.test('client: an expired session without a login is replaced without a report', async (t) => {
   const { clock, cluster, client, kinds } = world();
   await within(clock, 100, client.register('ann', 'pw'));
