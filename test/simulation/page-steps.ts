@@ -17,6 +17,7 @@ export const pageSteps = {
   remove: 1,
   add: 1,
   rename: 1,
+  'lose-session': 1,
 } as const;
 
 export type PageStep = keyof typeof pageSteps;

@@ -1,7 +1,11 @@
 /** A person at the chat page: runs the page's own code without its views. */
 import type { Random } from '../../src/base/prng.ts';
+import { Client } from '../../src/client/client.ts';
+import type { Dialer, SocketListener } from '../../src/client/ports.ts';
+import type { ClientOptions } from '../../src/client/types.ts';
 import { selectOpen } from '../../src/web/model/app-state.ts';
 import { App } from '../../src/web/session/app.ts';
+import type { LoginResult } from '../../src/web/session/ports.ts';
 import { headlessPorts } from '../harness/headless-page.ts';
 import { digest, hexOf } from './actor.ts';
 import type { ClientNetwork } from './client-network.ts';
@@ -9,6 +13,8 @@ import type { Host } from './host.ts';
 import { PAGE_USERS, type PageStep } from './page-steps.ts';
 
 const ROOMS = ['red', 'green', 'blue'];
+/** The longest time without a session, in which a page misses events. */
+const RENEWAL_MS = 4_000;
 
 export interface PageUserOptions {
   readonly name: string;
@@ -22,18 +28,28 @@ export class PageUser {
   readonly name: string;
   readonly app: App;
   #written = 0;
+  /** The connection that was welcomed last. */
+  #connection: SocketListener | null = null;
+  #hasLostSession = false;
 
   constructor({ name, host, network, ports, random }: PageUserOptions) {
     this.name = name;
+    const dialer = network.dialerOf(host);
+    const options = {
+      nodes: ports.map((port) => ({ host: '127.0.0.1', port })),
+      clock: host.clock,
+      random,
+      dialer,
+      secrets: { hex: (bytes: number) => hexOf(random, bytes) },
+    };
+    const browser = headlessPorts({ kind: 'unreachable' });
     this.app = App.open(
       {
-        nodes: ports.map((port) => ({ host: '127.0.0.1', port })),
-        clock: host.clock,
-        random,
-        dialer: network.dialerOf(host),
-        secrets: { hex: (bytes) => hexOf(random, bytes) },
+        ...options,
+        ...browser,
         digest,
-        ...headlessPorts({ kind: 'unreachable' }),
+        dialer: this.#observing(dialer),
+        browserLogin: { ...browser.browserLogin, resume: () => this.#newSession(options) },
       },
       { startsAtLogin: true },
     );
@@ -51,6 +67,35 @@ export class PageUser {
   /** `which` selects a conversation, a message or a person. */
   act(step: PageStep, which: number): void {
     if (this.isLoggedIn) this.#stepsFor(which)[step]();
+  }
+
+  #observing(dialer: Dialer): Dialer {
+    return {
+      ...dialer,
+      dial: (address, listener, reachMs) => {
+        const received = (text: string): void => {
+          if (text.includes('"ev":"welcome"')) this.#connection = listener;
+          listener.received(text);
+        };
+        return dialer.dial(address, { ...listener, received }, reachMs);
+      },
+    };
+  }
+
+  /** Only once, since a page does not renew a short session. The cluster keeps the session, so no message may be in flight. */
+  #loseSession(): void {
+    if (this.#hasLostSession || !this.app.isIdle) return;
+    this.#connection?.received(JSON.stringify({ ev: 'closing', code: 'SESSION_ENDED', text: '' }));
+  }
+
+  /** Stands in for the browser's cookie. */
+  async #newSession(options: ClientOptions): Promise<LoginResult> {
+    this.#hasLostSession = true;
+    await new Promise<void>((resolve) => options.clock.after(options.random.below(RENEWAL_MS), resolve));
+    const client = new Client(options);
+    while ((await client.login(this.name, 'secret')).kind !== 'receipt');
+    void client.close();
+    return { kind: 'logged-in', user: this.name, session: client.session };
   }
 
   #stepsFor(which: number): Readonly<Record<PageStep, () => unknown>> {
@@ -78,6 +123,7 @@ export class PageUser {
       remove: () => chat.groups.change({ op: 'remove-member', group, user }),
       add: () => chat.groups.change({ op: 'add-member', group, user }),
       rename: () => chat.groups.change({ op: 'rename-group', group, name: room }),
+      'lose-session': () => this.#loseSession(),
     };
   }
 }

@@ -4,7 +4,7 @@ import type { Plan } from './plan.ts';
 import { readPlan } from './stored-plan.ts';
 
 /**
- * Shrunk plans that once exposed a bug of the program or of the simulator. Each checks a rule, which also has a unit test:
+ * Shrunk plans that once exposed a bug of the program or of the simulator. Each checks a rule, and most rules also have a unit test:
  *
  * - cluster-time-jump: a leader continues the cluster time at the end of its log, even if it has seen a later one
  * - concurrent-snapshots: a follower fetches no snapshot while it installs another one
@@ -12,6 +12,8 @@ import { readPlan } from './stored-plan.ts';
  * - empty-state-write: the state starts no write when nothing is queued
  * - failed-state-write: a failed write of any file of the state ends the node with `DISK_FAILED`
  * - idle-state-failure: a state that cannot be written ends the node at once, not with the next request
+ * - page-read-mark-of-lost-session: a page's new session repeats the read marks that the cluster lacks
+ * - page-thread-in-new-session: a page's new session loads the open thread again
  * - paused-leader: the simulated operator trusts only a leader of the newest term
  * - read-from-failing-disk: a read that meets a failing disk is `UNAVAILABLE`, so that the client asks another node
  * - refusal-after-unknown: a refusal is not final while an earlier attempt may be in the log

@@ -2,7 +2,7 @@
 
 import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
-import type { MessageEntry } from '../../protocol/requests.ts';
+import type { ConversationEntry, MessageEntry } from '../../protocol/requests.ts';
 import { applyAmendment } from '../model/amendments.ts';
 import type { AppState } from '../model/app-state.ts';
 import { changeConversation, selectOpen } from '../model/app-state.ts';
@@ -75,6 +75,7 @@ export class Reader {
   readonly #lateChanges = new LateChanges();
   /** Changes with each conversation or position shown, to discard responses for the previous one. */
   #view = 0;
+  #isFirstList = true;
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -112,6 +113,8 @@ export class Reader {
     const { conversations } = outcome.value;
     const { isListLoaded, conversations: before } = this.#state;
     const wanted = isListLoaded ? undefined : this.#openConversation?.name;
+    if (this.#isFirstList) this.#repeatReadMarks(conversations);
+    this.#isFirstList = false;
     const after = mergeList(before, conversations);
     for (const [old, name] of findRenamedGroups(before, after)) this.#options.onRenamed(old, name);
     const outbox = committed.reduce((rest, { key }) => removeEntry(rest, key), this.#state.outbox);
@@ -120,6 +123,14 @@ export class Reader {
     // The conversation was opened before the list was loaded.
     if (wanted !== undefined) await this.open(wanted);
     await loadPreviews(this.#options.store, (conversation, limit) => this.#history(conversation, { limit }));
+  }
+
+  /** The page's previous session may have ended before it sent them. */
+  #repeatReadMarks(stored: readonly ConversationEntry[]): void {
+    for (const { conversation, read } of stored) {
+      const shown = this.#state.conversations.get(conversation)?.read ?? 0;
+      if (shown > read) this.#options.client.markRead(conversation, shown);
+    }
   }
 
   /** Opens the conversation at its first unread message, or at the newest one. */

@@ -37,6 +37,9 @@ export class ThreadReader {
     this.#store = store;
     this.#followed = new FollowedThreads(client, store);
     client.onEvent((event) => this.#received(event));
+    // Left open by the page's previous session, so it may lack replies and amendments.
+    this.#change((thread) => ({ ...thread, messages: [], state: 'loading' }));
+    void this.#loadOpen();
   }
 
   list(): Promise<void> {
@@ -45,7 +48,6 @@ export class ThreadReader {
 
   async open({ id, window }: Conversation, root: number): Promise<void> {
     this.close();
-    const view = this.#view;
     const followed = findFollowed(this.#store.state.followedThreads, id, root);
     const known = findMessage(window, root) ?? followed?.root;
     const marker = followed !== null && followed.unread > 0 ? Math.max(root, followed.read) + 1 : null;
@@ -58,7 +60,14 @@ export class ThreadReader {
         marker,
       },
     });
-    const loaded = await this.#lateChanges.applyTo(this.#loadThread(id, root, view));
+    await this.#loadOpen();
+  }
+
+  async #loadOpen(): Promise<void> {
+    const open = this.#store.state.thread;
+    if (open === null) return;
+    const view = this.#view;
+    const loaded = await this.#lateChanges.applyTo(this.#loadThread(open.conversation, open.root, view));
     if (view !== this.#view) return;
     this.#change((thread) => ({
       ...thread,
