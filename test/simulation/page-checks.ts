@@ -17,12 +17,12 @@ export async function checkPages(world: World, pages: readonly PageUser[]): Prom
   await world.run(world.nowMs + CATCH_UP_MS, () => false);
   const texts: string[] = [];
   let open = pages.length;
-  for (const { name, app } of pages) {
-    void findDifferences(app)
+  for (const page of pages) {
+    void findDifferences(page)
       .catch((error: unknown) => [String(error)])
       .then((found) => {
         open--;
-        texts.push(...found.map((text) => `the page of ${name}: ${text}`));
+        texts.push(...found.map((text) => `the page of ${page.name}: ${text}`));
       });
   }
   await world.run(world.nowMs + CATCH_UP_MS, () => open === 0);
@@ -30,9 +30,9 @@ export async function checkPages(world: World, pages: readonly PageUser[]): Prom
   return texts.map((text) => ({ kind: 'wrong-page', text }));
 }
 
-async function findDifferences(app: App): Promise<readonly string[]> {
+async function findDifferences(page: PageUser): Promise<readonly string[]> {
   const found: string[] = [];
-  for await (const [what, ...lists] of comparisonsOf(app)) {
+  for await (const [what, ...lists] of comparisonsOf(page)) {
     const [shown = [], stored = []] = lists.map((list) => list.map((item) => JSON.stringify(item)));
     const at = [...shown, undefined].findIndex((item, place) => item !== stored[place]);
     if (at >= 0) found.push(`${what} has ${shown[at] ?? 'nothing'} instead of ${stored[at] ?? 'nothing'}`);
@@ -40,7 +40,7 @@ async function findDifferences(app: App): Promise<readonly string[]> {
   return found;
 }
 
-async function* comparisonsOf(app: App): AsyncGenerator<Comparison> {
+async function* comparisonsOf({ app, directMessages }: PageUser): AsyncGenerator<Comparison> {
   const { client } = app;
   const { state } = app.store;
   const known = [...state.conversations.values()].filter(isStored);
@@ -55,6 +55,7 @@ async function* comparisonsOf(app: App): AsyncGenerator<Comparison> {
   const visible = state.outbox.filter(({ to }) => known.some(({ name }) => name === to));
   yield ['the outbox', visible.filter((entry) => entry.state.kind !== 'refused'), []];
   for (const conversation of known) yield* compareMessages(app, conversation);
+  yield ['the count of its direct messages', [await countDirect(app, known)], [directMessages]];
   const { threads } = await answerTo(client.ask({ op: 'threads' }));
   const [shown = [], stored = []] = [state.followedThreads, threads].map((list) =>
     list.map(({ root, unread }) => [root.conversation, ...formOf(root), unread]).sort(),
@@ -62,6 +63,18 @@ async function* comparisonsOf(app: App): AsyncGenerator<Comparison> {
   yield ['the list of threads', shown, stored];
   const open = selectOpen(state);
   if (open !== null && isStored(open)) yield* compareOpen(app, open);
+}
+
+/** The user's messages that are stored, or shown as refused. */
+async function countDirect({ client, store }: App, known: readonly Conversation[]): Promise<number> {
+  let count = store.state.outbox.filter(
+    ({ to, state }) => state.kind === 'refused' && !to.startsWith('#'),
+  ).length;
+  for (const { id } of known.filter(({ kind }) => kind === 'direct')) {
+    const { messages } = await answerTo(client.history(id, { limit: 10_000 }));
+    count += messages.filter(({ from }) => from === store.state.me).length;
+  }
+  return count;
 }
 
 async function* compareMessages(

@@ -18,6 +18,7 @@ export const pageSteps = {
   add: 1,
   rename: 1,
   'lose-session': 1,
+  reload: 1,
 } as const;
 
 export type PageStep = keyof typeof pageSteps;

@@ -1,20 +1,15 @@
-/** A person at the chat page: runs the page's own code without its views. */
+/** A person at the chat page. */
 import type { Random } from '../../src/base/prng.ts';
-import { Client } from '../../src/client/client.ts';
-import type { Dialer, SocketListener } from '../../src/client/ports.ts';
-import type { ClientOptions } from '../../src/client/types.ts';
 import { selectOpen } from '../../src/web/model/app-state.ts';
-import { App } from '../../src/web/session/app.ts';
-import type { LoginResult } from '../../src/web/session/ports.ts';
-import { headlessPorts } from '../harness/headless-page.ts';
-import { digest, hexOf } from './actor.ts';
+import type { Destination } from '../../src/web/model/outbox.ts';
+import type { App } from '../../src/web/session/app.ts';
+import { hexOf } from './actor.ts';
 import type { ClientNetwork } from './client-network.ts';
 import type { Host } from './host.ts';
 import { PAGE_USERS, type PageStep } from './page-steps.ts';
+import { PageTab } from './page-tab.ts';
 
 const ROOMS = ['red', 'green', 'blue'];
-/** The longest time without a session, in which a page misses events. */
-const RENEWAL_MS = 4_000;
 
 export interface PageUserOptions {
   readonly name: string;
@@ -26,38 +21,24 @@ export interface PageUserOptions {
 
 export class PageUser {
   readonly name: string;
-  readonly app: App;
+  /** Direct messages that the page has accepted. */
+  directMessages = 0;
+  readonly #tab: PageTab;
   #written = 0;
-  /** The connection that was welcomed last. */
-  #connection: SocketListener | null = null;
-  #hasLostSession = false;
 
   constructor({ name, host, network, ports, random }: PageUserOptions) {
     this.name = name;
-    const dialer = network.dialerOf(host);
-    const options = {
+    this.#tab = new PageTab(name, {
       nodes: ports.map((port) => ({ host: '127.0.0.1', port })),
       clock: host.clock,
       random,
-      dialer,
-      secrets: { hex: (bytes: number) => hexOf(random, bytes) },
-    };
-    const browser = headlessPorts({ kind: 'unreachable' });
-    this.app = App.open(
-      {
-        ...options,
-        ...browser,
-        digest,
-        dialer: this.#observing(dialer),
-        browserLogin: { ...browser.browserLogin, resume: () => this.#newSession(options) },
-      },
-      { startsAtLogin: true },
-    );
-    // As the view of a conversation does at its end.
-    this.app.store.subscribe(() => {
-      if (this.isLoggedIn) void this.app.chat.reader.loadNewer();
+      dialer: network.dialerOf(host),
+      secrets: { hex: (bytes) => hexOf(random, bytes) },
     });
-    void this.app.register(name, 'secret', {});
+  }
+
+  get app(): App {
+    return this.#tab.app;
   }
 
   get isLoggedIn(): boolean {
@@ -69,33 +50,9 @@ export class PageUser {
     if (this.isLoggedIn) this.#stepsFor(which)[step]();
   }
 
-  #observing(dialer: Dialer): Dialer {
-    return {
-      ...dialer,
-      dial: (address, listener, reachMs) => {
-        const received = (text: string): void => {
-          if (text.includes('"ev":"welcome"')) this.#connection = listener;
-          listener.received(text);
-        };
-        return dialer.dial(address, { ...listener, received }, reachMs);
-      },
-    };
-  }
-
-  /** Only once, since a page does not renew a short session. The cluster keeps the session, so no message may be in flight. */
-  #loseSession(): void {
-    if (this.#hasLostSession || !this.app.isIdle) return;
-    this.#connection?.received(JSON.stringify({ ev: 'closing', code: 'SESSION_ENDED', text: '' }));
-  }
-
-  /** Stands in for the browser's cookie. */
-  async #newSession(options: ClientOptions): Promise<LoginResult> {
-    this.#hasLostSession = true;
-    await new Promise<void>((resolve) => options.clock.after(options.random.below(RENEWAL_MS), resolve));
-    const client = new Client(options);
-    while ((await client.login(this.name, 'secret')).kind !== 'receipt');
-    void client.close();
-    return { kind: 'logged-in', user: this.name, session: client.session };
+  #write(destination: Destination): void {
+    const isAccepted = this.app.sendText(destination, `${++this.#written}`);
+    if (isAccepted && !destination.to.startsWith('#')) this.directMessages++;
   }
 
   #stepsFor(which: number): Readonly<Record<PageStep, () => unknown>> {
@@ -106,12 +63,11 @@ export class PageUser {
     const { sequence = 1, thread = sequence } = pick(open?.window.messages.slice(-5) ?? []) ?? {};
     const [group, user, room] = [address.slice(1), pick(PAGE_USERS) ?? '', pick(ROOMS) ?? ''];
     const groups = [...store.state.conversations.values()].filter(({ kind }) => kind === 'group');
-    const text = (): string => `${++this.#written}`;
     return {
-      write: () => this.app.sendText({ to: address }, text()),
+      write: () => this.#write({ to: address }),
       open: () =>
         chat.router.show({ kind: 'conversation', address: (which % 4 > 0 && pick(groups)?.name) || user }),
-      reply: () => this.app.sendText({ to: address, thread }, text()),
+      reply: () => this.#write({ to: address, thread }),
       'open-thread': () => chat.router.show({ kind: 'conversation', address, thread }),
       edit: () => client.edit(conversation, sequence, `edit ${which}`),
       react: () => client.react(conversation, sequence, `r${which % 3}`),
@@ -123,7 +79,8 @@ export class PageUser {
       remove: () => chat.groups.change({ op: 'remove-member', group, user }),
       add: () => chat.groups.change({ op: 'add-member', group, user }),
       rename: () => chat.groups.change({ op: 'rename-group', group, name: room }),
-      'lose-session': () => this.#loseSession(),
+      'lose-session': () => this.#tab.loseSession(),
+      reload: () => this.#tab.reload(),
     };
   }
 }
