@@ -7,7 +7,7 @@ import type { ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
 import { conversationOf } from './event-queue.ts';
 import type { Subscriber } from './subscriber.ts';
 
-/** A conversation is flooded if the queue has more than `events` in total, and more than `deliveries` of that conversation. */
+/** A conversation is flooded if more than `events` wait in total, and it has more than `deliveries` outstanding. */
 export const maxQueued = { events: 64, deliveries: 256 };
 /** A conversation's outboxes are checked once in so many messages, and once in so many amendments. */
 export const sampleEvery = 64;
@@ -75,8 +75,8 @@ export class Floods {
 
   #fillsQueue(conversation: ConversationId): boolean {
     const { waiting, undeliveredIn, readersOf } = this.#ports;
-    if (waiting() <= maxQueued.events) return false;
-    return undeliveredIn(conversation) * readersOf(conversation).length > maxQueued.deliveries;
+    const count = waiting() > maxQueued.events ? undeliveredIn(conversation) : 0;
+    return count > 0 && count * readersOf(conversation).length > maxQueued.deliveries;
   }
 
   #fillsOutboxes(conversation: ConversationId): boolean {
