@@ -20,7 +20,7 @@ export const crowdReaders = { notices: 512, messages: 2_048 };
 export type CrowdSizes = typeof crowdReaders;
 /** Further events are not deferred. */
 export const maxDeferredEvents = 4_096;
-/** About one window of an outbox. Beyond it, only a whole crowd's messages, edits and deletions are deferred, for later rounds. */
+/** Events of a fast round; about one window of an outbox. Further ones wait for later rounds if they have `crowdReaders.messages` readers. */
 export const urgentPerRound = 256;
 /** With more events the round is fast, so that it makes room before the limit is reached. */
 export const maxSlowEvents = 256;
@@ -28,7 +28,7 @@ export const maxSlowEvents = 256;
 export const peoplePerRound = 100;
 /** A loop over readers ends its turn when `handed` has grown by this much. */
 export const handedPerTurn = 8_192;
-/** A long text counts as one more event for every so many characters. Otherwise a round outruns the writes, and others wait behind those. */
+/** A long text counts as one more event for every so many characters. Otherwise a round fills the node's write queue. */
 const charactersPerEvent = 256;
 /** A step of a round ends after so many readers that got an event, or so many in all. A slow round pauses between steps. */
 const roundStep = { served: 32, visited: 256, pauseMs: 32 };
@@ -36,6 +36,7 @@ const roundStep = { served: 32, visited: 256, pauseMs: 32 };
 type PersonChange = StateChange & { readonly what: 'person' };
 
 interface DeferredEvent {
+  /** Only its length is used; see `charactersPerEvent`. */
   readonly text?: string;
   concerns(account: AccountId): boolean;
   deliver(reader: Subscriber, isSuperseded: boolean): void;
@@ -136,7 +137,7 @@ export class DeferredEvents {
   stop(): void {
     this.#pause?.cancel();
     this.#readers.clear();
-    this.#events.removeBefore(this.#events.end);
+    this.#removeBefore(this.#events.end);
     this.#waitingPeople.clear();
   }
 
@@ -247,11 +248,15 @@ export class DeferredEvents {
     this.#scheduleStep(readers, end);
   }
 
-  #endRound(end: number): void {
-    const delivered = this.#events.removeBefore(end);
-    const urgent = delivered.filter(({ subject }) => subject === null).length;
+  #removeBefore(end: number): void {
+    const removed = this.#events.removeBefore(end);
+    const urgent = removed.filter(({ subject }) => subject === null).length;
     this.#urgent.removeFirst(urgent);
     this.#urgentNumbers.splice(0, urgent);
+  }
+
+  #endRound(end: number): void {
+    this.#removeBefore(end);
     if (this.#events.length > 0) this.#beginRound();
     this.#peopleInRound = 0;
     this.#admitPeople();

@@ -4,7 +4,7 @@ import type { Plan } from './plan.ts';
 import { readPlan } from './stored-plan.ts';
 
 /**
- * Shrunk plans that once exposed a bug of the program or of the simulator. Each checks a rule, and most rules also have a unit test:
+ * Shrunk plans that once exposed a bug of the program or of the simulator. Each checks a rule, which also has a unit test:
  *
  * - cluster-time-jump: a leader continues the cluster time at the end of its log, even if it has seen a later one
  * - concurrent-snapshots: a follower fetches no snapshot while it installs another one

@@ -6,7 +6,7 @@ import type { Presence } from '../../delivery/presence.ts';
 
 /** About 10 Gbit/s with messages of 200 bytes. */
 export const deliveriesPerMs = 4_000;
-/** After a pause, the deliveries of this time are free. */
+/** An account may be this far ahead of the rate before its receipts wait. */
 export const burstMs = 50;
 /** Smaller conversations are not counted, which keeps the usual path fast. */
 export const minReaders = 256;

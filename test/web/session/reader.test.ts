@@ -237,3 +237,14 @@ t.test(
     t.same(chat.store.state.outbox, [waiting]);
   },
 );
+
+t.test('reader: the first list of a session repeats the read marks that the cluster lacks', async (t) => {
+  const [previous, chat] = [new ChatSession(), new ChatSession()];
+  previous.conversations = [entry({ read: 3, unread: 0 }), team];
+  await previous.reader.list();
+  chat.store.set(previous.store.state);
+  chat.conversations = [entry(), team];
+  await chat.reader.list();
+  await chat.reader.list();
+  t.same(chat.heard, ['read d:1:2 3']);
+});

@@ -1,0 +1,19 @@
+import t from 'tap';
+import { type AppState, defaultSettings, initialState } from '../../../src/web/model/app-state.ts';
+import { Store } from '../../../src/web/session/store.ts';
+import { ThreadReader } from '../../../src/web/session/thread-reader.ts';
+import { settle } from '../../harness/virtual-clock.ts';
+import { message } from '../model/samples.ts';
+
+t.test('thread reader: a new session loads the open thread again', async (t) => {
+  const store = new Store<AppState>(initialState(defaultSettings), (action) => action());
+  const root = message({ sequence: 1 });
+  store.set({
+    thread: { conversation: root.conversation, root: 1, messages: [root], state: 'loaded', marker: null },
+  });
+  const messages = [{ ...root, text: 'edited' }];
+  const ask = async () => ({ kind: 'receipt', value: { op: 'thread', messages } }) as never;
+  void new ThreadReader({ ask, onEvent: () => () => undefined }, store);
+  await settle();
+  t.same([store.state.thread?.state, store.state.thread?.messages], ['loaded', messages]);
+});
