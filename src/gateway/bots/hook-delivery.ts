@@ -5,7 +5,7 @@ import { shortLine } from '../../base/shorten.ts';
 import { decodeText } from '../../base/text-decoding.ts';
 import { decodeMessage } from '../../chat/codecs/message-codec.ts';
 import type { BotExtras, HookView } from '../../chat/vocabulary/hook-types.ts';
-import type { ConversationId } from '../../chat/vocabulary/types.ts';
+import type { ConversationId, Message } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import { addressOf } from '../../delivery/catch-up.ts';
 import { nameOf, type PresentMessage, presentForms } from '../../delivery/present-form.ts';
@@ -40,6 +40,8 @@ export type DeliveryOutcome =
 
 /** Retry delay for a record that the store has not staged yet. */
 const pauseMs = 5;
+/** Messages that `countOrdinary` reads at once. */
+const pageRecords = 256;
 const answerBytes = 256 * KIB;
 /** Nobody expects `/deploy` to run hours later, when a suspended bot is resumed. */
 const maxCommandAgeMs = 600_000;
@@ -49,6 +51,23 @@ export class HookDelivery {
 
   constructor(options: HookDeliveryOptions) {
     this.#options = options;
+  }
+
+  /** How many consecutive messages, from this sequence on, a bot with a command can skip. Much cheaper than `deliver` for each. */
+  async countOrdinary({ bot, conversation }: HookView, from: number): Promise<number> {
+    if (bot === undefined || bot.command === null) return 0;
+    const range = { from, to: from + pageRecords - 1, limit: pageRecords };
+    const records = await this.#options.store.readStream(conversation, range);
+    const found = records.findIndex(({ sequence, record }) =>
+      this.#mayTrigger(decodeMessage(conversation, sequence, record)),
+    );
+    return found === -1 ? records.length : found;
+  }
+
+  /** Whether it could be a command or a press, also through an edit. */
+  #mayTrigger({ conversation, sequence, body, replyTo }: Message): boolean {
+    if (replyTo !== null || this.#options.view.amended(conversation, sequence) !== undefined) return true;
+    return body.kind === 'text' && body.text.trimStart().startsWith('/');
   }
 
   /** Null if the message is not staged yet, was removed with its conversation, or the signal has aborted. */
@@ -71,7 +90,11 @@ export class HookDelivery {
       return warning(event, 'A request waited for more than ten minutes and was not passed on.');
     }
     const answer = await caller.call(
-      { ...hookRequest(this.#options, event), ...(hook.bot && { keepBytes: answerBytes }) },
+      {
+        ...hookRequest(this.#options, event),
+        reusesConnection: !isInteractive,
+        ...(hook.bot && { keepBytes: answerBytes }),
+      },
       signal,
     );
     if (signal.aborted) return null;

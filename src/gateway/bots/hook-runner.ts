@@ -13,7 +13,7 @@ import type { HookId, HookProgress, HookView } from '../../chat/vocabulary/hook-
 import type { ChatEvent } from '../../chat/vocabulary/types.ts';
 import { Coalescer } from '../../delivery/coalescer.ts';
 import { faultOf, type OutboundAnswer } from '../http/outbound-caller.ts';
-import { HookDelivery, type HookDeliveryOptions } from './hook-delivery.ts';
+import { type DeliveryOutcome, HookDelivery, type HookDeliveryOptions } from './hook-delivery.ts';
 import { concurrency, HookQueue } from './hook-queue.ts';
 
 export interface HookRunnerOptions extends HookDeliveryOptions {
@@ -166,7 +166,7 @@ export class HookRunner {
     return !suspended && last > cursor && dueMs <= this.#options.clock.monotonicMs();
   }
 
-  /** Sends one message, so that webhooks take turns. */
+  /** Sends at most one message, so that webhooks take turns. */
   async #serve(id: HookId, term: AbortController): Promise<void> {
     const { view, logger } = this.#options;
     const hook = view.hook(id);
@@ -175,12 +175,15 @@ export class HookRunner {
     const { firstSequence = 1 } = view.conversation(hook.conversation) ?? {};
     const next = Math.max(this.#progressOf(hook).cursor + 1, firstSequence);
     try {
-      const outcome = await this.#delivery.deliver(hook, next, term.signal);
+      const skipped = await this.#delivery.countOrdinary(hook, next);
+      const cursor = next + Math.max(0, skipped - 1);
+      const outcome: DeliveryOutcome | null =
+        skipped > 0 ? { kind: 'done' } : await this.#delivery.deliver(hook, next, term.signal);
       // The next scan tries again.
       if (outcome === null || term.signal.aborted) return;
       if (outcome.kind === 'retry') this.#noteFailure(id, outcome.answer);
       else if (outcome.kind === 'done')
-        this.#keep(id, { cursor: next, failures: 0, fault: '', suspended: false, dueMs: 0 });
+        this.#keep(id, { cursor, failures: 0, fault: '', suspended: false, dueMs: 0 });
       else await this.#insist({ ...outcome, kind: 'answer-hook', hook: id, sequence: next }, term);
       this.#enqueue([hook]);
     } catch (error) {

@@ -16,6 +16,7 @@ interface Attempt {
   readonly sequence: number;
   readonly id: string;
   readonly atMs: number;
+  readonly reusesConnection: boolean;
 }
 
 const ends = new WeakMap<AbortSignal, Promise<OutboundAnswer>>();
@@ -41,7 +42,7 @@ function startRunner(hooks = 1, format = 3) {
   }
   const attempts: Attempt[] = [];
   let inFlight = 0;
-  const seen = { maxInFlight: 0 };
+  const seen = { maxInFlight: 0, reads: 0 };
   const answers: { of: (attempt: Attempt) => OutboundAnswer | Promise<OutboundAnswer> } = {
     of: () => ({ kind: 'answered', status: 200 }),
   };
@@ -52,10 +53,11 @@ function startRunner(hooks = 1, format = 3) {
       return { kind: 'applied' };
     },
   };
-  const read = async (stream: string, { from }: { from: number }) => {
+  const read = async (stream: string, { from, to }: { from: number; to: number }) => {
+    seen.reads += 1;
     world.store();
-    const record = world.streams.get(stream)?.[from - 1];
-    return record === undefined ? [] : [{ sequence: from, record }];
+    const records = world.streams.get(stream)?.slice(from - 1, to) ?? [];
+    return records.map((record, at) => ({ sequence: from + at, record }));
   };
   const runner = new HookRunner({
     cluster: 'c',
@@ -68,9 +70,15 @@ function startRunner(hooks = 1, format = 3) {
     counters: { hookDeliveries: 0, hookFailures: 0 },
     secrets: new HookSecrets(new Uint8Array(32)),
     caller: {
-      call: async ({ body, headers }: OutboundCall, signal: AbortSignal) => {
+      call: async ({ body, headers, reusesConnection = false }: OutboundCall, signal: AbortSignal) => {
         const { hook, sequence } = JSON.parse(String(body)).data as { hook: number; sequence: number };
-        const attempt = { hook, sequence, id: headers['webhook-id'] ?? '', atMs: clock.monotonicMs() };
+        const attempt = {
+          hook,
+          sequence,
+          id: headers['webhook-id'] ?? '',
+          atMs: clock.monotonicMs(),
+          reusesConnection,
+        };
         attempts.push(attempt);
         inFlight += 1;
         seen.maxInFlight = Math.max(seen.maxInFlight, inFlight);
@@ -87,7 +95,7 @@ function startRunner(hooks = 1, format = 3) {
     const { events } = world.raw(textTo('bob', text), ann);
     runner.applied(events);
   };
-  return { clock, world, runner, attempts, answers, seen, log, say };
+  return { clock, world, ann, runner, attempts, answers, seen, log, say };
 }
 
 t.test('runner: only the leader sends webhooks', async (t) => {
@@ -97,7 +105,7 @@ t.test('runner: only the leader sends webhooks', async (t) => {
   t.same(attempts, []);
   runner.setLeading(true);
   await clock.advance(1_000);
-  t.match(attempts, [{ sequence: 1 }]);
+  t.match(attempts, [{ sequence: 1, reusesConnection: true }]);
   runner.setLeading(false);
   say('two');
   await clock.advance(10_000);
@@ -281,4 +289,22 @@ t.test('runner: a receiver that hangs with many webhooks does not delay another'
   await clock.advance(100);
   t.equal(attempts.filter(({ hook }) => hook === other).length, 2);
   t.equal(attempts.length, 2 + 8);
+});
+
+t.test('runner: finds the commands among many messages with few reads', async (t) => {
+  const { clock, world, ann, runner, attempts, seen, say } = startRunner(0);
+  const bot = { command: 'deploy', description: '', form: 'conclave' } as const;
+  world.raw({ kind: 'create-hook', to: 'bob', name: 'bot', url: 'https://ci.example/', bot }, ann);
+  // The third follows a full page of other messages.
+  const commands = [1, 2, 259, 1_000];
+  for (let sequence = 1; sequence <= 1_000; sequence++)
+    say(commands.includes(sequence) ? ' /deploy' : 'chat');
+  runner.setLeading(true);
+  await clock.advance(2_000);
+  t.same(
+    attempts.map(({ sequence, reusesConnection }) => [sequence, reusesConnection]),
+    commands.map((sequence) => [sequence, false]),
+    'a command is tried once, so it gets a new connection',
+  );
+  t.ok(seen.reads < 20, `${seen.reads} reads`);
 });
