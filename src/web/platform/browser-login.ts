@@ -12,8 +12,10 @@ const root = '/api/v1';
 const changeMs = 15_000;
 const readMs = 5_000;
 
+type Body = Readonly<Record<string, unknown>>;
+
 type Answer =
-  | { readonly kind: 'fine'; readonly body: Readonly<Record<string, unknown>> }
+  | { readonly kind: 'fine'; readonly body: Body }
   | Exclude<LoginResult, { readonly kind: 'logged-in' }>;
 
 type PreviewAnswer = Omit<Extract<Success, { readonly op: 'preview' }>, 'op'>;
@@ -22,12 +24,17 @@ export const tabSessions = new TabSessions(openKeyValueStore(() => localStorage)
 
 export const browserLogin: BrowserLogin = {
   async register(user, password, extras) {
-    const answer = await ask('POST', '/accounts', { user, password, ...extras });
+    const account = { user, password, ...extras };
+    const first = await ask('POST', '/accounts', account);
+    const existing = await loginThatCaused(first);
+    const answer = existing === null ? first : await ask('POST', '/accounts', account, existing.csrfToken);
     return answer.kind === 'fine' ? this.logIn(user, password) : answer;
   },
 
   async logIn(user, password) {
-    const answer = await ask('POST', '/sessions', { user, password, cookie: true });
+    const first = await ask('POST', '/sessions', { user, password, cookie: true });
+    const existing = await loginThatCaused(first);
+    const answer = existing === null ? first : await logInBeside(existing, user, password);
     return answer.kind === 'fine' ? derive(answer.body) : answer;
   },
 
@@ -74,8 +81,30 @@ function isProvider(value: unknown): value is SignInProvider {
   return typeof id === 'string' && typeof name === 'string';
 }
 
+/** The browser may have a login although this tab shows the form. A request without that login's CSRF token is then denied. */
+async function loginThatCaused(answer: Answer): Promise<Body | null> {
+  if (answer.kind !== 'refused' || answer.code !== 'DENIED') return null;
+  const current = await ask('GET', '/sessions/current');
+  return current.kind === 'fine' ? current.body : null;
+}
+
+/** Replacing the existing login ends the sessions of the other tabs. So for the same user, only the password is checked. */
+async function logInBeside(existing: Body, user: string, password: string): Promise<Answer> {
+  const trial = await send('POST', '/sessions', { user, password }, {}, 'omit');
+  if (trial.kind !== 'fine') return trial;
+  await send(
+    'DELETE',
+    '/sessions/current',
+    undefined,
+    { authorization: `Bearer ${trial.body.token}` },
+    'omit',
+  );
+  if (trial.body.user === existing.user) return { kind: 'fine', body: existing };
+  return ask('POST', '/sessions', { user, password, cookie: true }, existing.csrfToken);
+}
+
 /** The tab chooses id and secret, which makes the request idempotent. */
-async function derive({ csrfToken }: Readonly<Record<string, unknown>>): Promise<LoginResult> {
+async function derive({ csrfToken }: Body): Promise<LoginResult> {
   const names = { session: browserSecrets.hex(16), secret: browserSecrets.hex(32) };
   const answer = await ask('POST', '/sessions/derived', names, csrfToken);
   if (answer.kind !== 'fine') return answer;
@@ -86,15 +115,25 @@ async function derive({ csrfToken }: Readonly<Record<string, unknown>>): Promise
   return { kind: 'logged-in', user: String(answer.body.user), session };
 }
 
-async function ask(method: string, path: string, body?: object, csrfToken?: unknown): Promise<Answer> {
+function ask(method: string, path: string, body?: object, csrfToken?: unknown): Promise<Answer> {
   const proof = typeof csrfToken === 'string' ? { 'x-csrf-token': csrfToken } : {};
+  return send(method, path, body, proof, 'same-origin');
+}
+
+async function send(
+  method: string,
+  path: string,
+  body: object | undefined,
+  proof: Readonly<Record<string, string>>,
+  credentials: RequestCredentials,
+): Promise<Answer> {
   const type = body === undefined ? {} : { 'content-type': 'application/json' };
   try {
     const answer = await fetch(`${root}${path}`, {
       method,
       headers: { accept: 'application/json', ...proof, ...type },
       body: body === undefined ? null : JSON.stringify(body),
-      credentials: 'same-origin',
+      credentials,
       redirect: 'error',
       signal: AbortSignal.timeout(method === 'GET' && !path.startsWith('/preview') ? readMs : changeMs),
     });
@@ -106,13 +145,13 @@ async function ask(method: string, path: string, body?: object, csrfToken?: unkn
   }
 }
 
-function refusalIn(status: number, { code, detail }: Readonly<Record<string, unknown>>): Answer {
+function refusalIn(status: number, { code, detail }: Body): Answer {
   if (!isErrorCode(code)) return status === 401 ? { kind: 'logged-out' } : { kind: 'unreachable' };
   if (code === 'AUTH_REQUIRED' || code === 'SESSION_EXPIRED') return { kind: 'logged-out' };
   return { kind: 'refused', code, text: typeof detail === 'string' ? detail : errorTable[code].text };
 }
 
-function toRecord(value: unknown): Readonly<Record<string, unknown>> {
+function toRecord(value: unknown): Body {
   return typeof value === 'object' && value !== null ? { ...value } : {};
 }
 
