@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import t from 'tap';
-import { logInOn } from '../harness/chat-page.ts';
+import { logInOn, openConversation } from '../harness/chat-page.ts';
 import { NativeClient } from '../harness/native-client.ts';
 import { until } from '../harness/until.ts';
 import { inBrowser } from './support/browser-cluster.ts';
@@ -14,11 +14,13 @@ async function sessionOf(page: Page): Promise<string> {
 await inBrowser({ label: 'tabs', nodes: 1 }, async (env) => {
   (await NativeClient.join(env.cluster.node(1).httpPort, 'ann')).close();
 
-  async function isValid(session: string): Promise<boolean> {
+  async function callSession(method: string, session: string): Promise<boolean> {
     const { id, secret } = JSON.parse(session);
     const headers = { authorization: `Bearer ${id}.${secret}` };
-    return (await fetch(env.url(1, '/api/v1/sessions/current'), { headers })).ok;
+    return (await fetch(env.url(1, '/api/v1/sessions/current'), { method, headers })).ok;
   }
+
+  const isValid = (session: string) => callSession('GET', session);
 
   t.test('tabs: a new tab ends the session of a closed one, and of no open one', async (t) => {
     const { page: first, errors } = await env.open(env.url(1));
@@ -47,6 +49,66 @@ await inBrowser({ label: 'tabs', nodes: 1 }, async (env) => {
     t.same([await isValid(open), await isValid(third)], [true, true]);
     t.ok(await isValid(await sessionOf(await openTab(closed))), 'the restored tab is logged in');
     t.same(errors, []);
+  });
+
+  t.test('tabs: the login form works after another tab has logged in', async (t) => {
+    (await NativeClient.join(env.cluster.node(1).httpPort, 'cat')).close();
+    const { page: first } = await env.open(env.url(1));
+    const openForm = async (): Promise<Page> => {
+      const page = await first.context().newPage();
+      await page.goto(env.url(1));
+      await page.getByLabel('Password').waitFor();
+      return page;
+    };
+    const [second, third] = [await openForm(), await openForm()];
+    await logInOn(first, 'ann', 'pw');
+    const session = await sessionOf(first);
+
+    await second.getByLabel('Username').fill('ann');
+    await second.getByLabel('Password').fill('wrong');
+    await second.keyboard.press('Enter');
+    t.match(await second.getByRole('alert').filter({ hasText: /./ }).textContent(), /password/i);
+    await logInOn(second, 'ann', 'pw');
+    t.ok(await isValid(session), 'the same user keeps the other tabs');
+
+    await logInOn(third, 'cat', 'pw');
+    t.notOk(await isValid(session), 'another user ends them');
+    t.ok(await isValid(await sessionOf(third)));
+  });
+
+  t.test('tabs: uploads and their caption continue in order after a new login', async (t) => {
+    const bob = await NativeClient.join(env.cluster.node(1).httpPort, 'bob');
+    t.teardown(() => bob.close());
+    const { page } = await env.open(env.url(1));
+    await logInOn(page, 'ann', 'pw');
+    await openConversation(page, 'bob');
+    // The first chunk hangs.
+    await page.evaluate(`{
+      const { fetch } = window;
+      window.fetch = (url, options) => {
+        if (options?.method !== 'PUT' || window.hangs) return fetch(url, options);
+        window.hangs = true;
+        return new Promise(() => {});
+      };
+      undefined;
+    }`);
+    const file = (name: string, bytes: number) => ({
+      name,
+      mimeType: 'text/plain',
+      buffer: Buffer.alloc(bytes, name),
+    });
+    await page.locator('#attach').setInputFiles([file('long.txt', 1_200_000), file('short.txt', 10)]);
+    await page.locator('#composer').fill('caption');
+    await page.getByRole('button', { name: 'Send' }).click();
+    await until('the upload has begun', 10_000, () => page.evaluate<boolean>('window.hangs === true'));
+    await callSession('DELETE', await sessionOf(page));
+    await logInOn(page, 'ann', 'pw');
+    await bob.next(({ text }) => text === 'caption');
+    t.match(bob.messages(), [
+      { file: { name: 'long.txt' } },
+      { file: { name: 'short.txt' } },
+      { text: 'caption' },
+    ]);
   });
 
   t.test(

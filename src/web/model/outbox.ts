@@ -10,6 +10,8 @@ export type OutboxBody =
       readonly text: string;
       readonly replyTo: number | null;
       readonly manner?: 'action';
+      /** Waits for the files before it. */
+      readonly isCaption?: boolean;
     }
   | {
       readonly kind: 'file';
@@ -61,11 +63,14 @@ export function removeEntry(outbox: Outbox, key: string): Outbox {
   return outbox.filter((entry) => entry.key !== key);
 }
 
-/** Requests of a lost session will not be answered. */
+/** Requests of a lost session will not be answered. An incomplete upload has made no request yet, so it can be repeated. */
 export function applySessionLoss(outbox: Outbox): Outbox {
-  return outbox.map((entry) =>
-    entry.state.kind === 'sent' ? { ...entry, number: null, state: { kind: 'unknown' } } : entry,
-  );
+  return outbox.map((entry) => {
+    const { state, body } = entry;
+    if (state.kind !== 'sent') return entry;
+    const isUploading = body.kind === 'file' && body.done < body.bytes;
+    return { ...entry, number: null, claimed: null, state: { kind: isUploading ? 'waiting' : 'unknown' } };
+  });
 }
 
 /** Entries to send automatically: numbered ones first, in order. */

@@ -12,6 +12,7 @@ import type { Destination } from '../model/outbox.ts';
 import { ChatSession } from './chat-session.ts';
 import { ownershipKey } from './ownership-tracker.ts';
 import type { BrowserLogin, KeyValueStore, LoginResult, SessionPorts, SignInProvider } from './ports.ts';
+import type { Unsent } from './sender.ts';
 import { readSettings, SettingsStore } from './settings-store.ts';
 import { type Schedule, Store } from './store.ts';
 
@@ -41,6 +42,8 @@ export class App {
   readonly settings: SettingsStore;
   readonly #ports: SessionPorts;
   #chat: ChatSession | null = null;
+  /** From the loss of a session until the next login. */
+  #unsent: Unsent | null = null;
   #isLoggingOut = false;
   #sessionStartedMs = Number.NEGATIVE_INFINITY;
 
@@ -192,6 +195,7 @@ export class App {
       onSessionLost: () => void this.#sessionLost(chat),
       onRenamed: (before, after) => this.settings.moveDraft(before, after),
     });
+    chat.sender.inherit(this.#unsent);
     return chat;
   }
 
@@ -209,7 +213,7 @@ export class App {
     if (result.kind === 'refused') {
       return { kind: 'rejection', code: result.code, text: result.text };
     }
-    // The new cookie has replaced the login that had to end.
+    // The login that had to end is replaced, or its user is back.
     this.#ports.browser.set(logoutKey, null);
     this.#startChat(result.session, result.user);
     return { kind: 'receipt', value: { op: 'login', user: result.user } };
@@ -237,6 +241,7 @@ export class App {
 
   #loggedIn(chat: ChatSession, user: string): void {
     if (chat !== this.#chat) return;
+    this.#unsent = null;
     const { session } = chat.client;
     const isNew = this.store.state.phase !== 'chat';
     if (readSession(this.#ports.tab)?.id !== session.id) void this.#ports.claim(session.id);
@@ -255,6 +260,7 @@ export class App {
     const { me } = this.store.state;
     const isShort = this.#ports.clock.monotonicMs() - this.#sessionStartedMs < shortSessionMs;
     const result = isShort && this.store.state.phase === 'chat' ? null : await this.#resume();
+    this.#unsent = chat.sender.unsent;
     if (result?.kind === 'logged-in' && result.user === me) this.#startChat(result.session, me);
     else this.#showLogin('session-lost');
   }

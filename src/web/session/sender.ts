@@ -12,6 +12,7 @@ import {
   encodeOutbox,
   entriesToSend,
   maxOutbox,
+  type Outbox,
   type OutboxBody,
   type OutboxEntry,
   removeEntry,
@@ -28,6 +29,13 @@ export interface SenderOptions {
   readonly onUnknown: () => void;
 }
 
+/** What a lost session passes to the next one. The tab's storage is not enough: it has no files, and may be full. */
+export interface Unsent {
+  readonly user: string;
+  readonly outbox: Outbox;
+  readonly sources: ReadonlyMap<string, FileSource>;
+}
+
 export class Sender {
   readonly #options: SenderOptions;
   /** Keys of entries passed to the client and not answered. */
@@ -37,6 +45,7 @@ export class Sender {
   readonly #uploads = new Map<string, AbortController>();
   /** The newest file to each address. */
   readonly #files = new Map<string, Promise<void>>();
+  #inherited: Unsent | null = null;
   #user = '';
   #isStopped = false;
 
@@ -44,20 +53,33 @@ export class Sender {
     this.#options = options;
   }
 
-  /** Loads the entries left by the previous page. Numbered ones are repeated at once; the others wait for `release`. */
+  /** Call it before the login. The entries are used only if the same user logs in. */
+  inherit(unsent: Unsent | null): void {
+    this.#inherited = unsent;
+  }
+
+  get unsent(): Unsent {
+    const outbox = this.#outbox.filter(({ state }) => state.kind !== 'committed');
+    return { user: this.#user, outbox, sources: this.#sources };
+  }
+
+  /** Loads the entries left by the previous session or page. Numbered ones are repeated at once; the others wait for `release`. */
   restore(user: string): void {
     const { client, store, ports } = this.#options;
+    const inherited = this.#inherited?.user === user ? this.#inherited : null;
+    this.#inherited = null;
     this.#user = user;
-    const stored = decodeOutbox(ports.tab.get(this.#storageKey), client.session.id);
-    store.update((state) => ({ ...state, outbox: stored }));
-    for (const entry of entriesToSend(stored)) if (entry.number !== null) void this.#send(entry);
+    for (const [key, source] of inherited?.sources ?? []) this.#sources.set(key, source);
+    const outbox = inherited?.outbox ?? decodeOutbox(ports.tab.get(this.#storageKey), client.session.id);
+    store.update((state) => ({ ...state, outbox }));
+    for (const entry of entriesToSend(outbox)) if (entry.number !== null) void this.#send(entry);
   }
 
   /** The user is logged in: sends the waiting entries. Entries of another user are not sent. */
   release(user: string): void {
     if (user !== this.#user) this.restore(user);
     for (const entry of entriesToSend(this.#outbox)) {
-      if (entry.number === null && !this.#pending.has(entry.key)) void this.#send(entry);
+      if (entry.number === null && !this.#pending.has(entry.key)) this.#queue(entry);
     }
   }
 
@@ -67,19 +89,16 @@ export class Sender {
 
   /** `followsFiles`: waits until the files to this address are there. False: the outbox is full. */
   sendText(destination: Destination, typed: string, replyTo: number | null, followsFiles = false): boolean {
-    const after = followsFiles ? this.#files.get(destination.to) : undefined;
     const text = typed.replace(/^\/me\s+(?=\S)/, '');
     const manner = text === typed ? {} : ({ manner: 'action' } as const);
-    return this.#add(destination, { kind: 'text', text, replyTo, ...manner }, { after }) !== null;
+    const caption = followsFiles ? { isCaption: true } : {};
+    return this.#add(destination, { kind: 'text', text, replyTo, ...manner, ...caption });
   }
 
   /** Files arrive in the order in which they are sent. */
   sendFile(destination: Destination, source: FileSource): boolean {
     const { name, bytes } = source;
-    const after = this.#files.get(destination.to);
-    const sent = this.#add(destination, { kind: 'file', name, bytes, done: 0 }, { source, after });
-    if (sent !== null) this.#files.set(destination.to, sent);
-    return sent !== null;
+    return this.#add(destination, { kind: 'file', name, bytes, done: 0 }, source);
   }
 
   /** Sends a rejected or unknown entry again, as a new request. */
@@ -100,13 +119,14 @@ export class Sender {
     this.#change((outbox) => removeEntry(outbox, key));
   }
 
-  /** Another `Sender` takes over the outbox; outcomes are ignored from now on. */
+  /** Sends nothing more, and ignores outcomes. The user can change the outbox until the next `Sender` takes it over. */
   stop(): void {
     this.#isStopped = true;
+    this.#pending.clear();
   }
 
   get isEmpty(): boolean {
-    return this.#pending.size === 0;
+    return entriesToSend(this.#outbox).length === 0;
   }
 
   /** Removes the entries from the tab's storage. */
@@ -114,13 +134,9 @@ export class Sender {
     this.#options.ports.tab.set(this.#storageKey, null);
   }
 
-  /** Resolves when the entry has been answered. Null: the outbox is full. */
-  #add(
-    destination: Destination,
-    body: OutboxBody,
-    { source, after }: { readonly source?: FileSource; readonly after: Promise<void> | undefined },
-  ): Promise<void> | null {
-    if (this.#isStopped || this.#outbox.length >= maxOutbox) return null;
+  /** False: the outbox is full. */
+  #add(destination: Destination, body: OutboxBody, source?: FileSource): boolean {
+    if (this.#outbox.length >= maxOutbox) return false;
     const { ports } = this.#options;
     const key = ports.secrets.hex(8);
     const entry: OutboxEntry = {
@@ -134,9 +150,18 @@ export class Sender {
     };
     if (source !== undefined) this.#sources.set(key, source);
     this.#change((outbox) => [...outbox, entry]);
-    if (after === undefined) return this.#send(entry);
+    this.#queue(entry);
+    return true;
+  }
+
+  /** Files and captions wait for the earlier files to their address. */
+  #queue(entry: OutboxEntry): void {
+    if (this.#isStopped) return;
+    const { key, to, body } = entry;
+    const after = body.kind === 'file' || body.isCaption === true ? this.#files.get(to) : undefined;
     this.#pending.add(key);
-    return after.then(() => this.#send(entry));
+    const sent = after === undefined ? this.#send(entry) : after.then(() => this.#send(entry));
+    if (body.kind === 'file') this.#files.set(to, sent);
   }
 
   async #send(entry: OutboxEntry): Promise<void> {
@@ -148,8 +173,7 @@ export class Sender {
     const replyTo = body.replyTo === null ? {} : { replyTo: body.replyTo };
     const trace = {
       ...(entry.number === null ? {} : { number: entry.number }),
-      numbered: (number: number) =>
-        this.#change((outbox) => updateEntry(outbox, key, { number, state: { kind: 'sent' } })),
+      numbered: (number: number) => this.#report(key, { number, state: { kind: 'sent' } }),
     };
     const reply = await this.#options.client.request(
       { op: 'send', to, text: body.text, ...replyTo, ...manner, ...threadOf(entry) },
@@ -166,8 +190,7 @@ export class Sender {
     this.#uploads.set(key, upload);
     this.#pending.add(key);
     this.#change((outbox) => updateEntry(outbox, key, { state: { kind: 'sent' } }));
-    const progress = (done: number): void =>
-      this.#change((outbox) => updateEntry(outbox, key, { body: { ...body, done } }));
+    const progress = (done: number): void => this.#report(key, { body: { ...body, done } });
     const reply = await this.#options.client
       .sendFile(to, source, progress, { ...threadOf(entry), signal: upload.signal })
       .catch(
@@ -175,6 +198,10 @@ export class Sender {
       );
     this.#uploads.delete(key);
     this.#answered(key, reply);
+  }
+
+  #report(key: string, progress: Partial<OutboxEntry>): void {
+    if (!this.#isStopped) this.#change((outbox) => updateEntry(outbox, key, progress));
   }
 
   #answered(key: string, reply: Reply): void {
@@ -219,8 +246,7 @@ export class Sender {
   }
 
   /** Stores the change in the same turn, before anything is sent. */
-  #change(change: (outbox: AppState['outbox']) => AppState['outbox']): void {
-    if (this.#isStopped) return;
+  #change(change: (outbox: Outbox) => Outbox): void {
     const { store, ports, client } = this.#options;
     store.update((state) => ({ ...state, outbox: change(state.outbox) }));
     const hasTexts = this.#outbox.some(({ body }) => body.kind === 'text');

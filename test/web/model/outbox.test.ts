@@ -100,3 +100,13 @@ t.test(
     t.equal(decodeOutbox(encodeOutbox('s1', many), 's1').length, maxOutbox);
   },
 );
+
+t.test('outbox: after a lost session, only an incomplete upload is repeated automatically', async (t) => {
+  const uploads = [9, 10].map((done) =>
+    outboxEntry({ body: { kind: 'file', name: 'a', bytes: 10, done }, state: { kind: 'sent' } }),
+  );
+  t.same(
+    applySessionLoss(uploads).map(({ state }) => state.kind),
+    ['waiting', 'unknown'],
+  );
+});

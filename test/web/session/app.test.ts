@@ -452,3 +452,39 @@ t.test('app: a page that opens on a busy node asks again before it shows the log
   await browser.clock.advance(1_000);
   t.equal(store.state.phase, 'login');
 });
+
+/** The session has ended, and the page cannot get a new one yet. */
+async function duringRenewal(browser: Browser): Promise<App> {
+  const app = await browser.loggedIn();
+  await browser.clock.advance(100_000);
+  endSessions(browser.cluster, '');
+  void app.client.send('bob', 'notices the end');
+  await browser.clock.advance(500);
+  return app;
+}
+
+t.test('app: sends what is written while its session is replaced, even without storage', async (t) => {
+  const browser = new Browser();
+  const { cluster, clock, tab } = browser;
+  const app = await duringRenewal(browser);
+  tab.set = () => undefined;
+  t.ok(app.sendText({ to: 'bob' }, 'meanwhile'));
+  t.notOk(app.isIdle);
+  const derived = { id: 'd'.repeat(32), secret: 'e'.repeat(64) };
+  cluster.sessions.set(derived.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
+  browser.loginResult = () => ({ kind: 'logged-in', user: 'ann', session: derived });
+  await clock.advance(2_000);
+  t.same(messageTexts(app), ['meanwhile']);
+  t.ok(app.isIdle);
+});
+
+t.test('app: the next user does not get the outbox of a lost session', async (t) => {
+  const browser = new Browser();
+  const app = await duringRenewal(browser);
+  t.ok(app.sendText({ to: 'bob' }, 'from ann'));
+  await browser.clock.advance(3_000);
+  void app.login('bob', 'pw');
+  await browser.clock.advance(1_000);
+  t.match(app.store.state, { phase: 'chat', me: 'bob' });
+  t.same([outboxStates(app), browser.cluster.messages], [[], []]);
+});
