@@ -74,7 +74,7 @@ function report({ name }: BatchFile, result: FileResult): void {
   seconds.set(name, result.seconds);
   skips.push(...result.skips.map((skip) => `${name}: ${skip}`));
   const mark = result.failed === 0 ? 'ok    ' : 'FAILED';
-  console.log(`${mark} ${result.seconds.toFixed(1).padStart(5)} s  ${name}`);
+  console.log(`${mark} ${result.seconds.toFixed(1).padStart(5)} s  ${name} (${result.passed})`);
   if (result.failed > 0) failures.push(`— test/${name}.test.ts`, ...result.failures);
 }
 
