@@ -2,17 +2,23 @@ import { Agent as PlainAgent } from 'node:http';
 import { Agent as SecureAgent } from 'node:https';
 
 const idleMs = 15_000;
-/** Users choose the hosts, so their number is limited. */
-export const maxIdleHosts = 16;
+/** For each scheme. Users choose the hosts, so the number is limited. */
+export const maxIdleConnections = 48;
 
 /** Keeps outgoing connections open for further requests. Idle ones do not keep the process alive. */
 export class ConnectionPool {
-  readonly #plain = new PlainAgent({ keepAlive: true, timeout: idleMs });
-  readonly #secure = new SecureAgent({ keepAlive: true, timeout: idleMs });
+  readonly #plain = limitIdle(new PlainAgent({ keepAlive: true, timeout: idleMs }));
+  readonly #secure = limitIdle(new SecureAgent({ keepAlive: true, timeout: idleMs }));
 
-  /** False while the pool is full: the request then gets a connection of its own. */
-  agent(isSecure: boolean): PlainAgent | false {
-    const agent = isSecure ? this.#secure : this.#plain;
-    return Object.keys(agent.freeSockets).length < maxIdleHosts && agent;
+  agent(isSecure: boolean): PlainAgent {
+    return isSecure ? this.#secure : this.#plain;
   }
+}
+
+/** `maxFreeSockets` applies to each host only. */
+function limitIdle(agent: PlainAgent): PlainAgent {
+  const keep = agent.keepSocketAlive.bind(agent);
+  agent.keepSocketAlive = (socket) =>
+    Object.values(agent.freeSockets).flat().length < maxIdleConnections && keep(socket);
+  return agent;
 }

@@ -91,11 +91,11 @@ export class GuardedCaller implements OutboundCaller {
     // Replaced once the status is known: errors in the rest of the response do not undo it.
     let answerOf = (fault: string): OutboundAnswer => ({ kind: 'failed', fault });
     const end = (fault: string): void => {
-      timer.cancel();
       settle(answerOf(fault));
-      // Has no effect on a connection that has returned to the pool.
-      sent.destroy();
+      // With TLS, a quick response can end before Node.js reports the request as written. The connection returns to the pool only then.
+      if (fault !== '' || !reusesConnection) sent.destroy();
     };
+    sent.once('close', () => timer.cancel());
     sent.on('error', (error: NodeJS.ErrnoException) => end(error.code ?? error.message));
     // Without a listener, a switch of protocols ends the request with neither a response nor an error.
     sent.once('upgrade', (_response, socket) => {

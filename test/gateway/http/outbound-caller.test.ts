@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import t from 'tap';
 import { systemClock } from '../../../src/base/system-clock.ts';
-import { maxIdleHosts } from '../../../src/gateway/http/connection-pool.ts';
+import { maxIdleConnections } from '../../../src/gateway/http/connection-pool.ts';
 import { GuardedCaller, retryAfter } from '../../../src/gateway/http/outbound-caller.ts';
 import { isPublicAddress, urlFault } from '../../../src/gateway/requests/hook-address.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
@@ -73,7 +73,7 @@ t.test('caller: connects to the address that was checked, without a second DNS l
   await receiver.close();
 });
 
-t.test('caller: reuses a connection only on request, within one caller, and for few hosts', async (t) => {
+t.test('caller: reuses a connection only on request, within one caller, and up to a limit', async (t) => {
   const receiver = await Receiver.open();
   t.teardown(() => receiver.close());
   const { resolve, times } = resolving(['127.0.0.1']);
@@ -88,8 +88,9 @@ t.test('caller: reuses a connection only on request, within one caller, and for 
   t.equal(await connectionsOf(caller, 'push', true), 1);
   t.equal(await connectionsOf(caller, 'push', false), 3);
   t.equal(await connectionsOf(newCaller(), 'push', true), 1);
-  for (let at = 1; at < maxIdleHosts; at++) await connectionsOf(caller, `host${at}`, true);
+  for (let at = 1; at < maxIdleConnections; at++) await connectionsOf(caller, `host${at}`, true);
   t.equal(await connectionsOf(caller, 'further', true), 3);
+  t.equal(await connectionsOf(caller, `host${maxIdleConnections - 1}`, true), 0, 'a full pool is still used');
 });
 
 t.test('caller: returns the status of a redirect and does not follow it', async (t) => {
