@@ -33,11 +33,13 @@ t.test(
       }),
     );
     let sent = 0;
+    const seen = new Set<string>();
     for (; answered < logins; sent++) {
       ann.send('d|ann|still here');
       const replies = [await ann.next(), await ann.next()];
-      t.same(replies.sort(), ['Message sent to ann.', '[ann] still here'], `message ${sent}`);
+      seen.add(replies.sort().join('\n'));
     }
+    t.same([...seen], ['Message sent to ann.\n[ann] still here'], 'every message has both replies');
     const answers = await storm;
     t.ok(sent > 0, `${sent} messages were sent in the meantime`);
     t.equal(answers.filter((answer) => answer === wrong || answer === busy).length, logins);
