@@ -1,6 +1,8 @@
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Disk } from '../base/disk.ts';
 import { KIB } from '../base/limits.ts';
+import { errorCodeOf } from '../base/system-error.ts';
+import { StateDamage } from './damage.ts';
 import type { Generation } from './generation.ts';
 import {
   chunkKey,
@@ -12,13 +14,15 @@ import {
   streamRange,
   withoutPrefix,
 } from './keys.ts';
+import { stateDirectory } from './pointer.ts';
 import { Reclaimer } from './reclaimer.ts';
 import { checkEnd, extendByChunk } from './stream-checker.ts';
 import { decodeStreamHead, emptyStream, headBeforeFirst, type StreamHead } from './stream-index.ts';
+import { damagedBlocks, tablesIn } from './table-blocks.ts';
 import { unwrapValue } from './value.ts';
 import { onlyKey, openView, readKeys, scan } from './view.ts';
 
-/** At most 1 MiB/s, so that other work is not disturbed; 1 TiB takes twelve days. */
+/** At most 1 MiB/s, so that other work is not disturbed. */
 const STEP_BYTES = 256 * KIB;
 const STEP_MS = 250;
 /** After a step that has read little: most conversations are short, and most chunks hold one message. */
@@ -32,6 +36,8 @@ const FIRST_PASS_DELAY_MS = 30_000;
 const PASS_INTERVAL_MS = 6 * 3_600_000;
 
 type ScrubPosition =
+  /** Comes first, because reading a damaged table through `level` can abort the process. Null: not listed yet. */
+  | { readonly kind: 'tables'; readonly left: readonly string[] | null }
   /** Reads rows after this key. */
   | { readonly kind: 'rows'; readonly after: string }
   /** Finds the first stream after this name. */
@@ -46,17 +52,17 @@ interface Step {
   readonly passedKey?: string;
 }
 
-const firstPosition: ScrubPosition = { kind: 'rows', after: ROW_RANGE.gte };
+const firstPosition: ScrubPosition = { kind: 'tables', left: null };
 
 export interface ScrubOptions {
   readonly clock: Clock;
-  readonly disk: Pick<Disk, 'space'>;
+  readonly disk: Pick<Disk, 'space' | 'list' | 'read'>;
   readonly generation: () => Generation;
   /** Called when a read fails. */
   readonly onError: (error: unknown) => void;
 }
 
-/** Reads all rows and records again, in small steps, to find damage before the data is needed. */
+/** Reads all tables, rows and records again, in small steps, to find damage before the data is needed. */
 export class Scrub {
   readonly #options: ScrubOptions;
   #generation: Generation | null = null;
@@ -97,7 +103,7 @@ export class Scrub {
     const release = generation.hold();
     let paceMs = 0;
     try {
-      const { position, bytes, passedKey } = await advance(generation, this.#position);
+      const { position, bytes, passedKey } = await advance(disk, generation, this.#position);
       if (passedKey !== undefined) await this.#reclaimer?.passed(generation.database, passedKey, bytes);
       this.#position = position;
       paceMs = (STEP_MS * bytes) / STEP_BYTES;
@@ -115,8 +121,16 @@ export class Scrub {
   }
 }
 
-async function advance(generation: Generation, position: ScrubPosition): Promise<Step> {
+async function advance(
+  disk: ScrubOptions['disk'],
+  generation: Generation,
+  position: ScrubPosition,
+): Promise<Step> {
   switch (position.kind) {
+    case 'tables':
+      return (
+        (await readTable(disk, generation, position.left)) ?? (await readRows(generation, ROW_RANGE.gte))
+      );
     case 'rows':
       return await readRows(generation, position.after);
     case 'between':
@@ -128,6 +142,29 @@ async function advance(generation: Generation, position: ScrubPosition): Promise
     default:
       return position satisfies never;
   }
+}
+
+/** Null after the last one. */
+async function readTable(
+  disk: ScrubOptions['disk'],
+  { number }: Generation,
+  tables: readonly string[] | null,
+): Promise<Step | null> {
+  const [path, ...left] = tables ?? (await tablesIn(disk, stateDirectory(number)));
+  if (path === undefined) return null;
+  // A compaction may have removed it.
+  const table = (await disk.read(path).catch(asDamage)) ?? new Uint8Array(0);
+  const [block] = damagedBlocks(table);
+  if (block !== undefined)
+    throw new StateDamage('database', `${path} has a damaged block at offset ${block.start}.`);
+  return { position: { kind: 'tables', left }, bytes: table.length };
+}
+
+/** An unreadable sector is damage too. */
+function asDamage(error: Error): never {
+  throw errorCodeOf(error.cause) === 'EIO'
+    ? new StateDamage('database', error.message, { cause: error })
+    : error;
 }
 
 async function readRows({ database }: Generation, after: string): Promise<Step> {
