@@ -13,6 +13,7 @@ import { keepAtExit, removeAtExit } from '../base/temporary-paths.ts';
 import { ChatMachine } from '../chat/machine.ts';
 import { pathOf } from '../files/chunk-store.ts';
 import { addressOf } from '../files/digest.ts';
+import { FOUNDING_INDEX } from '../replication/formats/members.ts';
 import { applyTail, findTail } from '../replication/replica/tail.ts';
 import {
   type DataDirectory,
@@ -21,8 +22,13 @@ import {
   openDataDirectory,
 } from '../replication/storage/data-directory.ts';
 import { ownerOf } from '../replication/storage/identity.ts';
+import { noteDamage } from '../store/damage-note.ts';
+import { stateDirectory, stateNumbers } from '../store/pointer.ts';
+import { salvageState } from '../store/salvage.ts';
+import { blankDamagedBlocks } from '../store/table-blocks.ts';
 import { LogDamage } from '../wal/damage.ts';
 import { nodeDisk } from '../wal/node-disk.ts';
+import { type Losses, Placeholders } from './placeholders.ts';
 import { type BackupFiles, backupRecords } from './source.ts';
 import { makeWorkingCopy } from './working-copy.ts';
 
@@ -30,6 +36,8 @@ export interface Survivor {
   readonly records: AsyncIterable<Uint8Array>;
   /** Why the log could not be used, so that the records have only the stored state. Null if it was used. */
   readonly logDamage: string | null;
+  /** What could not be read from a damaged state. Null if nothing was lost. */
+  readonly losses: Readonly<Losses> | null;
   /** Removes the copy. */
   close(): Promise<void>;
 }
@@ -42,6 +50,45 @@ export async function openSurvivor(root: string, clock: Clock, scratch?: string)
   const owner = await ownerOf(codedDisk(nodeDisk(root)));
   if (owner === null) throw new CodedError('DATA_FOREIGN', `${root} is not the data directory of a node.`);
   const copy = `${scratch === undefined ? root : join(scratch, `node-${owner.node}`)}.saving`;
+  const options = { root: copy, disk: nodeDisk(copy), clock, ...owner, random53: () => 0 };
+  return await attempt(root, options, keepState)
+    .catch((error: unknown) => {
+      if (!isStateDamage(error)) throw error;
+      return attempt(root, options, error instanceof RebuildableDamage ? discardState : salvage);
+    })
+    .catch((error: unknown) => {
+      if (!isStateDamage(error)) throw error;
+      throw new CodedError('DATA_DAMAGED', `${error.message} Use another node's directory, or a backup.`);
+    });
+}
+
+function isStateDamage(error: unknown): error is CodedError {
+  return error instanceof CodedError && error.code === 'DATA_DAMAGED' && !(error instanceof LogDamage);
+}
+
+/** The log has every entry of the damaged state, so nothing is lost. */
+class RebuildableDamage extends CodedError {}
+
+/** Changes the working copy before it is opened. */
+type Preparation = (options: DataDirectoryOptions) => Promise<Survivor['losses']>;
+
+const keepState: Preparation = async () => null;
+
+const discardState: Preparation = async ({ disk }) => {
+  for (const number of await stateNumbers(disk)) await noteDamage(disk, stateDirectory(number), 'unreadable');
+  return null;
+};
+
+const salvage: Preparation = async (options) => {
+  const machine = new ChatMachine();
+  const placeholders = new Placeholders(machine, Math.floor(options.clock.wallMs()));
+  await salvageState({ ...options, readRows: (rows) => machine.load(rows) }, placeholders);
+  return Object.values(placeholders.losses).some((count) => count > 0) ? placeholders.losses : null;
+};
+
+/** Begins with a new copy, since an earlier attempt may have changed it. */
+async function attempt(root: string, options: DataDirectoryOptions, prepare: Preparation): Promise<Survivor> {
+  const { root: copy, disk, clock, cluster, node } = options;
   let data: OpenCopy | undefined;
   const close = async (): Promise<void> => {
     try {
@@ -56,24 +103,33 @@ export async function openSurvivor(root: string, clock: Clock, scratch?: string)
   removeAtExit(copy);
   try {
     await makeWorkingCopy(root, copy);
-    data = await openCopy({ root: copy, disk: nodeDisk(copy), clock, ...owner, random53: () => 0 });
+    for (const number of await stateNumbers(disk)) await blankDamagedBlocks(disk, stateDirectory(number));
+    const losses = await prepare(options);
+    data = await openCopy(options);
     const { store, discarded } = data;
     const { entries, damage } = await findTail(data);
     const machine = new ChatMachine();
     await machine.load(store.rows());
-    if ((await applyTail({ store, entries, machine })) === null) {
-      const why =
-        discarded === null ? 'The node has no state.' : `The state is damaged: ${discarded.message}`;
-      throw new CodedError('DATA_DAMAGED', `${why} Use another node's directory, or a backup.`);
-    }
+    if ((await applyTail({ store, entries, machine })) === null)
+      throw discarded ?? new CodedError('DATA_DAMAGED', 'The node has no state.');
+    await verifyRecords(store, entries[0]?.index === FOUNDING_INDEX + 1);
     const nowMs = Math.floor(clock.wallMs());
     const fileBytes = machine.files.clusterBytes;
-    const records = backupRecords({ store, files: filesIn(root), ...owner, nowMs, fileBytes });
-    return { records, logDamage: data.logDamage ?? damage, close };
+    const records = backupRecords({ store, files: filesIn(root), cluster, node, nowMs, fileBytes });
+    return { records, logDamage: data.logDamage ?? damage, losses, close };
   } catch (error) {
     // The first error is the cause.
     await close().catch(() => undefined);
     throw error;
+  }
+}
+
+/** Finds damage before the backup begins, since standard output cannot be rewound. */
+async function verifyRecords(store: DataDirectory['store'], hasWholeLog: boolean): Promise<void> {
+  try {
+    for await (const _frame of (await store.exportSnapshot()).chunks);
+  } catch (error) {
+    throw hasWholeLog && isStateDamage(error) ? new RebuildableDamage(error.code, error.message) : error;
   }
 }
 

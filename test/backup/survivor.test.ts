@@ -10,6 +10,9 @@ import { addressOf } from '../../src/files/digest.ts';
 import { FOUNDING_INDEX } from '../../src/replication/formats/members.ts';
 import { formats } from '../../src/replication/formats/versions.ts';
 import { openDataDirectory } from '../../src/replication/storage/data-directory.ts';
+import { openDatabase, openLevelOnDisk } from '../../src/store/database.ts';
+import { ROW_RANGE, STREAM_RANGE } from '../../src/store/keys.ts';
+import { type Range, readKeys } from '../../src/store/view.ts';
 import { nodeDisk } from '../../src/wal/node-disk.ts';
 import { smallCluster } from './support/small-cluster.ts';
 
@@ -19,6 +22,8 @@ interface Layout {
   /** The position before the first entry of the log, given that of the state. */
   readonly logStart?: (state: Position) => Position;
   readonly format?: number;
+  /** Whether the log also has the entries that the state has applied. */
+  readonly coversState?: boolean;
 }
 
 interface Position {
@@ -27,7 +32,7 @@ interface Position {
 }
 
 /** The directory of a killed node: nothing is sealed. By default, no entry of its log is applied. */
-async function killedNode(t: Test, { logStart = (state) => state, format }: Layout = {}) {
+async function killedNode(t: Test, { logStart = (state) => state, format, coversState }: Layout = {}) {
   const root = join(t.testdir({ disk: {} }), 'disk', 'data');
   const { store: source, pieces, mark } = await smallCluster(t, format);
   const disk = nodeDisk(root);
@@ -42,8 +47,13 @@ async function killedNode(t: Test, { logStart = (state) => state, format }: Layo
   const install = await store.beginInstall();
   for await (const frame of (await source.exportSnapshot()).chunks) await install.write(frame);
   await install.commit();
-  const { index, term } = logStart(mark);
-  await log.restart({ index, term, data: mark.engine }, false);
+  const start = logStart(mark);
+  await log.restart({ index: start.index, term: start.term, data: mark.engine }, false);
+  const { index, term } = coversState ? mark : start;
+  for (let at = start.index + 1; at <= index; at++) {
+    const entry = { type: 'normal', index: at, term, data: new Uint8Array(0) } as const;
+    await log.append({ hardState: { term, vote: 0, commit: at }, entries: [entry] });
+  }
   for (let n = 1; n <= entriesInLog; n++) {
     const entry = { type: 'normal', index: index + n, term: term + 1, data: new Uint8Array(0) } as const;
     await log.append({ hardState: { term: term + 1, vote: 0, commit: index }, entries: [entry] });
@@ -72,19 +82,19 @@ async function contentOf(directory: string): Promise<readonly string[]> {
 async function rescue(t: Test, root: string, scratch?: string) {
   const before = await contentOf(t.testdirName);
   try {
-    const { records, logDamage, close } = await openSurvivor(root, clock, scratch);
+    const { records, logDamage, losses, close } = await openSurvivor(root, clock, scratch);
     const reader = new BackupReader();
     for await (const piece of records) await reader.write(piece);
     await close();
     const { head, end } = reader.finish();
-    return { index: head.index, term: head.term, missing: end.missing, logDamage };
+    return { index: head.index, term: head.term, missing: end.missing, logDamage, losses };
   } finally {
     t.strictSame(await contentOf(t.testdirName), before, 'nothing is changed or left behind');
   }
 }
 
 function whole({ index, term }: Position) {
-  return { index: index + entriesInLog, term: term + 1, missing: 0, logDamage: null };
+  return { index: index + entriesInLog, term: term + 1, missing: 0, logDamage: null, losses: null };
 }
 
 t.test('survivor: the backup ends with the last entry of the log', async (t) => {
@@ -131,6 +141,35 @@ t.test('survivor: a lost state is rebuilt from a log that goes back to the found
   const { root, state } = await killedNode(t, { logStart: () => founding });
   await rm(state, { recursive: true });
   t.strictSame(await rescue(t, root), whole(founding));
+});
+
+async function damageFirstValue(state: string, range: Range): Promise<void> {
+  const database = await openDatabase(openLevelOnDisk, state, false);
+  const [key = ''] = await readKeys(database, range);
+  await database.put(key, Buffer.from('rotten'));
+  await database.close();
+}
+
+t.test('survivor: damaged messages are counted, and a damaged row is refused', async (t) => {
+  const { root, state, mark } = await killedNode(t);
+  await damageFirstValue(state, STREAM_RANGE);
+  const losses = { messages: 21, amendments: 0, pictures: 0 };
+  t.strictSame(await rescue(t, root), { ...whole(mark), losses });
+  await damageFirstValue(state, ROW_RANGE);
+  await t.rejects(rescue(t, root), { code: 'DATA_DAMAGED', message: /"r!.* is damaged/ });
+});
+
+t.test('survivor: damaged messages are rebuilt from a log that has all entries', async (t) => {
+  const logStart = () => ({ index: FOUNDING_INDEX, term: 1 });
+  const { root, state, mark } = await killedNode(t, { logStart, coversState: true });
+  await damageFirstValue(state, STREAM_RANGE);
+  t.strictSame(await rescue(t, root), whole(mark));
+});
+
+t.test('survivor: a log that ends before a damaged state does not replace it', async (t) => {
+  const { root, state, mark } = await killedNode(t, { logStart: () => ({ index: FOUNDING_INDEX, term: 1 }) });
+  await damageFirstValue(state, STREAM_RANGE);
+  t.match(await rescue(t, root), { index: mark.index, losses: { messages: 21 }, logDamage: /./ });
 });
 
 t.test('survivor: refuses a lost state with a compacted log, and a directory without data', async (t) => {

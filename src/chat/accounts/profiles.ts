@@ -35,6 +35,10 @@ export function pictureStream(picture: ProfileData['picture']): string {
   return `picture:${picture}`;
 }
 
+export function isPictureStream(stream: string): boolean {
+  return stream.startsWith('picture:');
+}
+
 export class Profiles implements ProfilesView {
   readonly #changes: ChangeSet;
   readonly #profiles: Table<AccountId, ProfileData>;

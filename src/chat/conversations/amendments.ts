@@ -31,6 +31,10 @@ export function amendmentStream(conversation: ConversationId): string {
   return `${conversation}~`;
 }
 
+export function isAmendmentStream(stream: string): boolean {
+  return stream.endsWith('~');
+}
+
 type MessagePosition = Pick<AmendedMessageData, 'conversation' | 'sequence'>;
 
 const unamended = {

@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { decryptBackup, encryptBackup } from '../../backup/envelope.ts';
+import { type Losses, lostText } from '../../backup/placeholders.ts';
 import { BackupReader, type BackupSink, type BackupSummary } from '../../backup/reader.ts';
 import type { BackupHead } from '../../backup/records.ts';
 import { Restorer } from '../../backup/restorer.ts';
@@ -100,7 +101,7 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
     printNote(`Created ${place.path}. Keep a copy on another machine: the backup cannot be read without it.`);
   await refuseProtectedFile(args, target);
   const done: BackupSummary[] = [];
-  const { failure, logDamage } = await readRecords(args, target, async (pieces) => {
+  const { failure, logDamage, losses } = await readRecords(args, target, async (pieces) => {
     const content = checked(measured(pieces, workBar('backup'), null), (summary) => done.push(summary));
     const file = encryptBackup(content, head, find);
     if (target !== standard) await writeWhole(target, file);
@@ -111,8 +112,14 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
   if (failure !== null) return printFailure(failure, args);
   if (summary === undefined) throw new CodedError('INTERNAL', 'The backup has no end.');
   report(args, target, summary, target === standard ? printNote : console.log);
+  if (losses !== null) printNote(lossNote(losses));
   if (args.text('survivor') !== undefined) printNote(survivorNote(summary.head, logDamage));
-  return summary.end.missing === 0 && logDamage === null ? 0 : exitRejected;
+  return summary.end.missing === 0 && logDamage === null && losses === null ? 0 : exitRejected;
+}
+
+function lossNote({ messages, amendments, pictures }: Losses): string {
+  const counts = `messages: ${messages}; edits, deletions or reactions: ${amendments}; profile pictures: ${pictures}`;
+  return `The state is damaged, and some records could not be read (${counts}). Lost texts now read "${lostText}".`;
 }
 
 function survivorNote({ term, index }: BackupHead, logDamage: string | null): string {
@@ -121,7 +128,7 @@ function survivorNote({ term, index }: BackupHead, logDamage: string | null): st
   return `The log could not be used, so any changes after index ${index} are missing. ${logDamage}\n${choice}`;
 }
 
-interface Reading extends Pick<Survivor, 'logDamage'> {
+interface Reading extends Pick<Survivor, 'logDamage' | 'losses'> {
   readonly failure: Awaited<ReturnType<OperatorClient['read']>>;
 }
 
@@ -135,12 +142,12 @@ async function readRecords(
   if (directory === undefined) {
     const client = await operatorClient(args);
     const failure = await client.read('/admin/backup', receive, { canRestart: target !== standard });
-    return { failure, logDamage: null };
+    return { failure, logDamage: null, losses: null };
   }
   const survivor = await openSurvivor(resolve(directory), systemClock, args.text('scratch'));
   try {
     await receive(survivor.records);
-    return { failure: null, logDamage: survivor.logDamage };
+    return { failure: null, logDamage: survivor.logDamage, losses: survivor.losses };
   } finally {
     await survivor.close();
   }

@@ -38,7 +38,7 @@ class SoleStateDamage extends CodedError {
   constructor(damage: StateDamage) {
     super(
       'DATA_DAMAGED',
-      `${damage.message} This node is the only member: restore its data directory from a backup.`,
+      `${damage.message} This node is the only member: restore its data directory from a backup, or save what can be read: ${adminCommand('backup FILE --survivor DIR')}.`,
     );
   }
 }
