@@ -23,6 +23,8 @@ const errorMs = 8_000;
 /** Attempts to find out who is logged in when the page opens. */
 const maxResumeAttempts = 3;
 const resumeRetryMs = 1_000;
+/** Further attempts, while the login form is shown, come after one to two times this long. */
+const lateResumeMs = 5_000;
 /** A session that ends sooner is not renewed, to avoid a loop. */
 const shortSessionMs = 60_000;
 
@@ -44,6 +46,7 @@ export class App {
   #chat: ChatSession | null = null;
   /** From the loss of a session until the next login. */
   #unsent: Unsent | null = null;
+  #loginAttempts = 0;
   #isLoggingOut = false;
   #sessionStartedMs = Number.NEGATIVE_INFINITY;
 
@@ -74,11 +77,13 @@ export class App {
     const result = isLogoutPending ? null : await this.#resume();
     if (result?.kind === 'logged-in') this.#startChat(result.session, result.user);
     else this.store.set({ phase: 'login' });
+    if (isTemporary(result)) await this.#resumeLater();
   }
 
   // ——— login and logout
 
   async login(user: string, password: string): Promise<Reply> {
+    this.#loginAttempts += 1;
     const result = await this.#ports.browserLogin.logIn(user, password);
     // The node is down, or the browser blocks cookies.
     if (result.kind === 'unreachable' || result.kind === 'logged-out') {
@@ -88,6 +93,7 @@ export class App {
   }
 
   async register(user: string, password: string, extras: RegistrationExtras): Promise<Reply> {
+    this.#loginAttempts += 1;
     const result = await this.#ports.browserLogin.register(user, password, extras);
     if (result.kind === 'logged-out') return this.#loginWithoutCookie(user, password);
     if (result.kind !== 'unreachable') return this.#acceptLogin(result);
@@ -263,16 +269,32 @@ export class App {
     this.#unsent = chat.sender.unsent;
     if (result?.kind === 'logged-in' && result.user === me) this.#startChat(result.session, me);
     else this.#showLogin('session-lost');
+    if (isTemporary(result)) await this.#resumeLater();
   }
 
   async #resume(): Promise<LoginResult> {
     for (let attempt = 1; ; attempt++) {
       const result = await this.#ports.browserLogin.resume();
-      const isTemporary =
-        result.kind === 'refused' ? errorTable[result.code].retry : result.kind === 'unreachable';
-      if (!isTemporary || attempt === maxResumeAttempts) return result;
-      await new Promise<void>((resolve) => void this.#ports.clock.after(resumeRetryMs, resolve));
+      if (!isTemporary(result) || attempt === maxResumeAttempts) return result;
+      await this.#pause(resumeRetryMs);
     }
+  }
+
+  /** During an outage, the browser's login cannot be checked. Leaves the form when it can, unless the user has submitted it. */
+  async #resumeLater(): Promise<void> {
+    const attempts = this.#loginAttempts;
+    const isWanted = (): boolean =>
+      attempts === this.#loginAttempts && this.#ports.browser.get(logoutKey) === null;
+    let result: LoginResult | null;
+    do {
+      await this.#pause(lateResumeMs + this.#ports.random.below(lateResumeMs));
+      result = isWanted() ? await this.#ports.browserLogin.resume() : null;
+    } while (isTemporary(result));
+    if (result?.kind === 'logged-in' && isWanted()) this.#startChat(result.session, result.user);
+  }
+
+  #pause(ms: number): Promise<void> {
+    return new Promise((resolve) => void this.#ports.clock.after(ms, resolve));
   }
 
   #showLogin(reason: AppState['loginReason']): void {
@@ -298,6 +320,10 @@ export class App {
   #removeSession(): void {
     this.#ports.tab.set(sessionKey, null);
   }
+}
+
+function isTemporary(result: LoginResult | null): boolean {
+  return result?.kind === 'refused' ? errorTable[result.code].retry : result?.kind === 'unreachable';
 }
 
 function readSession(tab: KeyValueStore): StoredSession | null {

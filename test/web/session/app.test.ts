@@ -88,6 +88,14 @@ class Browser {
     return app;
   }
 
+  /** From now on the browser is logged in as ann, and derives this session. */
+  offerSession() {
+    const session = { id: 'd'.repeat(32), secret: 'e'.repeat(64) };
+    this.cluster.sessions.set(session.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
+    this.loginResult = () => ({ kind: 'logged-in', user: 'ann', session });
+    return session;
+  }
+
   #browserLogin(): BrowserLogin {
     const answer = async (): Promise<LoginResult> => this.loginResult();
     return {
@@ -222,9 +230,7 @@ t.test(
     const browser = new Browser();
     const app = await browser.loggedIn();
     await browser.clock.advance(100_000);
-    const derived = { id: 'd'.repeat(32), secret: 'e'.repeat(64) };
-    browser.cluster.sessions.set(derived.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
-    browser.loginResult = () => ({ kind: 'logged-in', user: 'ann', session: derived });
+    const derived = browser.offerSession();
     endSessions(browser.cluster, derived.id);
     app.sendText({ to: 'bob' }, 'over the edge');
     await browser.clock.advance(2_000);
@@ -258,9 +264,7 @@ t.test('app: does not report a group as unknown when the request for groups fail
 t.test('app: a duplicated tab gets its own session', async (t) => {
   const browser = new Browser();
   const first = await browser.loggedIn();
-  const derived = { id: 'd'.repeat(32), secret: 'e'.repeat(64) };
-  browser.cluster.sessions.set(derived.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
-  browser.loginResult = () => ({ kind: 'logged-in', user: 'ann', session: derived });
+  browser.offerSession();
   browser.isClaimed = true;
   const copy = browser.load();
   await browser.clock.advance(500);
@@ -273,9 +277,7 @@ t.test('app: a tab also claims the session that replaces an ended one', async (t
   const app = await browser.loggedIn();
   const first = app.client.session.id;
   await browser.clock.advance(60_000);
-  const derived = { id: 'd'.repeat(32), secret: 'e'.repeat(64) };
-  browser.cluster.sessions.set(derived.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
-  browser.loginResult = () => ({ kind: 'logged-in', user: 'ann', session: derived });
+  const derived = browser.offerSession();
   browser.cluster.sessions.delete(first);
   void app.client.send('bob', 'finds the session gone');
   await browser.clock.advance(1_000);
@@ -434,9 +436,7 @@ t.test('app: a new session shows the edits that no session has received', async 
   await clock.advance(100_000);
   void app.chat.reader.open('bob');
   Object.assign(cluster.messages[0] ?? {}, { text: 'edited' });
-  const derived = { id: 'd'.repeat(32), secret: 'e'.repeat(64) };
-  cluster.sessions.set(derived.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
-  browser.loginResult = () => ({ kind: 'logged-in', user: 'ann', session: derived });
+  const derived = browser.offerSession();
   endSessions(cluster, derived.id);
   app.sendText({ to: 'bob' }, 'notices the end');
   await clock.advance(2_000);
@@ -465,14 +465,12 @@ async function duringRenewal(browser: Browser): Promise<App> {
 
 t.test('app: sends what is written while its session is replaced, even without storage', async (t) => {
   const browser = new Browser();
-  const { cluster, clock, tab } = browser;
+  const { clock, tab } = browser;
   const app = await duringRenewal(browser);
   tab.set = () => undefined;
   t.ok(app.sendText({ to: 'bob' }, 'meanwhile'));
   t.notOk(app.isIdle);
-  const derived = { id: 'd'.repeat(32), secret: 'e'.repeat(64) };
-  cluster.sessions.set(derived.id, { user: 'ann', ended: false, highest: 0, answers: new Map() });
-  browser.loginResult = () => ({ kind: 'logged-in', user: 'ann', session: derived });
+  browser.offerSession();
   await clock.advance(2_000);
   t.same(messageTexts(app), ['meanwhile']);
   t.ok(app.isIdle);
@@ -488,3 +486,25 @@ t.test('app: the next user does not get the outbox of a lost session', async (t)
   t.match(app.store.state, { phase: 'chat', me: 'bob' });
   t.same([outboxStates(app), browser.cluster.messages], [[], []]);
 });
+
+for (const [what, meanwhile, me] of [
+  ['enters the chat afterwards', () => undefined, 'ann'],
+  ['keeps the user who logs in meanwhile', (app: App) => app.login('bob', 'pw'), 'bob'],
+  [
+    'respects a logout in another tab',
+    (_: App, { storage }: Browser) => storage.set('logout-due', 'yes'),
+    null,
+  ],
+] as const) {
+  t.test(`app: a page that opens during an outage ${what}`, async (t) => {
+    const browser = new Browser();
+    browser.loginResult = () => ({ kind: 'unreachable' });
+    const app = browser.load();
+    await browser.clock.advance(60_000);
+    t.equal(app.store.state.phase, 'login');
+    void meanwhile(app, browser);
+    browser.offerSession();
+    await browser.clock.advance(11_000);
+    t.match(app.store.state, me === null ? { phase: 'login' } : { phase: 'chat', me });
+  });
+}
