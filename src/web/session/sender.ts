@@ -47,6 +47,8 @@ export class Sender {
   readonly #files = new Map<string, Promise<void>>();
   #inherited: Unsent | null = null;
   #user = '';
+  /** Until then new entries wait, so that they do not overtake restored ones. */
+  #isReleased = false;
   #isStopped = false;
 
   constructor(options: SenderOptions) {
@@ -78,6 +80,7 @@ export class Sender {
   /** The user is logged in: sends the waiting entries. Entries of another user are not sent. */
   release(user: string): void {
     if (user !== this.#user) this.restore(user);
+    this.#isReleased = true;
     for (const entry of entriesToSend(this.#outbox)) {
       if (entry.number === null && !this.#pending.has(entry.key)) this.#queue(entry);
     }
@@ -156,7 +159,7 @@ export class Sender {
 
   /** Files and captions wait for the earlier files to their address. */
   #queue(entry: OutboxEntry): void {
-    if (this.#isStopped) return;
+    if (!this.#isReleased || this.#isStopped) return;
     const { key, to, body } = entry;
     const after = body.kind === 'file' || body.isCaption === true ? this.#files.get(to) : undefined;
     this.#pending.add(key);

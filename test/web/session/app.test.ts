@@ -470,9 +470,11 @@ t.test('app: sends what is written while its session is replaced, even without s
   tab.set = () => undefined;
   t.ok(app.sendText({ to: 'bob' }, 'meanwhile'));
   t.notOk(app.isIdle);
-  browser.offerSession();
+  const { id } = browser.offerSession();
+  while (app.client.session.id !== id) await clock.advance(1);
+  app.sendText({ to: 'bob' }, 'before the welcome');
   await clock.advance(2_000);
-  t.same(messageTexts(app), ['meanwhile']);
+  t.same(messageTexts(app), ['meanwhile', 'before the welcome']);
   t.ok(app.isIdle);
 });
 
