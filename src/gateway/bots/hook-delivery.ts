@@ -54,14 +54,17 @@ export class HookDelivery {
   }
 
   /** How many consecutive messages, from this sequence on, a bot with a command can skip. Much cheaper than `deliver` for each. */
-  async countOrdinary({ bot, conversation }: HookView, from: number): Promise<number> {
+  async countOrdinary(hook: HookView, from: number): Promise<number> {
+    const { bot, conversation } = hook;
     if (bot === undefined || bot.command === null) return 0;
     const range = { from, to: from + pageRecords - 1, limit: pageRecords };
     const records = await this.#options.store.readStream(conversation, range);
-    const found = records.findIndex(({ sequence, record }) =>
-      this.#mayTrigger(decodeMessage(conversation, sequence, record)),
-    );
-    return found === -1 ? records.length : found;
+    for (const [at, { sequence, record }] of records.entries()) {
+      const message = decodeMessage(conversation, sequence, record);
+      const present = this.#mayTrigger(message) ? await this.#present(message) : null;
+      if (present !== null && (await this.#triggerOf(hook, present)) !== null) return at;
+    }
+    return records.length;
   }
 
   /** Whether it could be a command or a press, also through an edit. */
@@ -130,15 +133,20 @@ export class HookDelivery {
     return { type: 'command', command: bot.command, arguments: text.slice(first.length).trim() };
   }
 
-  /** In its current form, with edits and deletions applied. */
   async #read(conversation: ConversationId, sequence: number): Promise<PresentMessage | null> {
+    const [found] = await this.#options.store.readStream(conversation, {
+      from: sequence,
+      to: sequence,
+      limit: 1,
+    });
+    return found === undefined ? null : this.#present(decodeMessage(conversation, sequence, found.record));
+  }
+
+  /** With edits and deletions applied. */
+  async #present(message: Message): Promise<PresentMessage | null> {
     const { view, store, clock } = this.#options;
-    const [found] = await store.readStream(conversation, { from: sequence, to: sequence, limit: 1 });
-    if (found === undefined) return null;
     const pause = (): Promise<void> => new Promise((resolve) => clock.after(pauseMs, resolve));
-    const [present] = await presentForms({ view, store, pause }, [
-      decodeMessage(conversation, sequence, found.record),
-    ]);
+    const [present] = await presentForms({ view, store, pause }, [message]);
     return present ?? null;
   }
 }

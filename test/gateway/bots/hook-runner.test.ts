@@ -298,7 +298,7 @@ t.test('runner: finds the commands among many messages with few reads', async (t
   // The third follows a full page of other messages.
   const commands = [1, 2, 259, 1_000];
   for (let sequence = 1; sequence <= 1_000; sequence++)
-    say(commands.includes(sequence) ? ' /deploy' : 'chat');
+    say(commands.includes(sequence) ? ' /deploy' : `${'/'.repeat(sequence % 2)}other`);
   runner.setLeading(true);
   await clock.advance(2_000);
   t.same(
