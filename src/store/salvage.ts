@@ -1,4 +1,4 @@
-/** Rewrites a state whose streams are damaged, with substitutes for the records that cannot be read. Use it only on a copy. */
+/** Rewrites a state whose streams are damaged, with placeholders for the records that cannot be read. Use it only on a copy. */
 import { MIB } from '../base/limits.ts';
 import { decodeChunk } from './chunk.ts';
 import { StateDamage } from './damage.ts';
@@ -98,7 +98,7 @@ class Salvage {
 
   async #copyStream(stream: string, head: StreamHead): Promise<void> {
     let before: StreamRecord | undefined;
-    const reach = (after: StreamRecord | undefined): void => {
+    const noteGapUpTo = (after: StreamRecord | undefined): void => {
       const from = before === undefined ? head.first : before.sequence + 1;
       const to = after === undefined ? head.last : after.sequence - 1;
       if (from <= to) this.#gaps.push({ stream, from, to, before, after });
@@ -108,15 +108,15 @@ class Salvage {
     for await (const [key, value] of scan(this.#source, inLargePages(range))) {
       const records = recordsOf(key, value);
       if (records === null) continue;
-      reach(records[0]);
+      noteGapUpTo(records[0]);
       for (const record of records) this.#filler.noteIntact(stream, record);
       before = records.at(-1);
       await this.#put(key, value);
     }
-    reach(undefined);
+    noteGapUpTo(undefined);
   }
 
-  /** Its checksum covers the substitutes. */
+  /** Its checksum covers the placeholders. */
   async #renewHead(stream: string, streams: StreamIndex): Promise<void> {
     let head = headBeforeFirst(streams.headOf(stream));
     for await (const [key, value] of scan(this.#target, inLargePages(streamRange(stream)))) {

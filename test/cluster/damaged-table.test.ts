@@ -39,6 +39,7 @@ t.test('damaged table: the other messages are saved, restored and delivered', as
   const saved = await runAdmin(cluster, 'backup', file, '--survivor', data);
   const lost = Number(/messages: (\d+)/.exec(saved.text)?.[1]);
   t.ok(saved.code === 1 && lost > 0 && lost < 1_000, saved.text);
+  t.notMatch(saved.text, /is whole/);
   await cluster.wipe(1);
   t.match(await runAdmin(cluster, 'restore', file, '--data', data), { code: 0 });
   await cluster.restart(1);

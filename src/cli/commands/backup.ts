@@ -111,10 +111,11 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
   const summary = done.at(-1);
   if (failure !== null) return printFailure(failure, args);
   if (summary === undefined) throw new CodedError('INTERNAL', 'The backup has no end.');
-  report(args, target, summary, target === standard ? printNote : console.log);
+  const isSourceWhole = logDamage === null && losses === null;
+  report(args, target, summary, target === standard ? printNote : console.log, isSourceWhole);
   if (losses !== null) printNote(lossNote(losses));
   if (args.text('survivor') !== undefined) printNote(survivorNote(summary.head, logDamage));
-  return summary.end.missing === 0 && logDamage === null && losses === null ? 0 : exitRejected;
+  return summary.end.missing === 0 && isSourceWhole ? 0 : exitRejected;
 }
 
 function lossNote({ messages, amendments, pictures }: Losses): string {
@@ -272,6 +273,7 @@ function report(
   file: string,
   { head, end, bytes }: BackupSummary,
   print: (text: string) => void,
+  isSourceWhole = true,
 ): void {
   const { cluster, index, term, madeMs, node } = head;
   const made = new Date(madeMs).toISOString();
@@ -280,9 +282,9 @@ function report(
     print(JSON.stringify({ file, cluster, node, index, term, made, bytes, pieces, missing }));
     return;
   }
-  const files = `${end.pieces} parts of files`;
-  const verdict =
-    end.missing === 0 ? '. It is whole.' : `, ${end.missing} more that no node had. The rest is whole.`;
+  const lacking = end.missing === 0 ? '' : `, ${end.missing} more that no node had`;
+  const files = `${end.pieces} parts of files${lacking}.`;
+  const verdict = isSourceWhole ? ` ${end.missing === 0 ? 'It' : 'The rest'} is whole.` : '';
   const name = file === standard ? 'The backup' : file;
   print(
     `${name}: cluster ${cluster} at log index ${index}, ${made}; ${formatBytes(bytes)}, ${files}${verdict}`,

@@ -40,7 +40,7 @@ export type DeliveryOutcome =
 
 /** Retry delay for a record that the store has not staged yet. */
 const pauseMs = 5;
-/** Messages that `countOrdinary` reads at once. */
+/** Messages that `countSkippable` reads at once. */
 const pageRecords = 256;
 const answerBytes = 256 * KIB;
 /** Nobody expects `/deploy` to run hours later, when a suspended bot is resumed. */
@@ -54,7 +54,7 @@ export class HookDelivery {
   }
 
   /** How many consecutive messages, from this sequence on, a bot with a command can skip. Much cheaper than `deliver` for each. */
-  async countOrdinary(hook: HookView, from: number): Promise<number> {
+  async countSkippable(hook: HookView, from: number): Promise<number> {
     const { bot, conversation } = hook;
     if (bot === undefined || bot.command === null) return 0;
     const range = { from, to: from + pageRecords - 1, limit: pageRecords };

@@ -175,7 +175,7 @@ export class HookRunner {
     const { firstSequence = 1 } = view.conversation(hook.conversation) ?? {};
     const next = Math.max(this.#progressOf(hook).cursor + 1, firstSequence);
     try {
-      const skipped = await this.#delivery.countOrdinary(hook, next);
+      const skipped = await this.#delivery.countSkippable(hook, next);
       const cursor = next + Math.max(0, skipped - 1);
       const outcome: DeliveryOutcome | null =
         skipped > 0 ? { kind: 'done' } : await this.#delivery.deliver(hook, next, term.signal);

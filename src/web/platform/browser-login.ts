@@ -12,10 +12,10 @@ const root = '/api/v1';
 const changeMs = 15_000;
 const readMs = 5_000;
 
-type Body = Readonly<Record<string, unknown>>;
+type JsonObject = Readonly<Record<string, unknown>>;
 
 type Answer =
-  | { readonly kind: 'fine'; readonly body: Body }
+  | { readonly kind: 'fine'; readonly body: JsonObject }
   | Exclude<LoginResult, { readonly kind: 'logged-in' }>;
 
 type PreviewAnswer = Omit<Extract<Success, { readonly op: 'preview' }>, 'op'>;
@@ -26,15 +26,15 @@ export const browserLogin: BrowserLogin = {
   async register(user, password, extras) {
     const account = { user, password, ...extras };
     const first = await ask('POST', '/accounts', account);
-    const existing = await loginThatCaused(first);
+    const existing = await existingLoginIfDenied(first);
     const answer = existing === null ? first : await ask('POST', '/accounts', account, existing.csrfToken);
     return answer.kind === 'fine' ? this.logIn(user, password) : answer;
   },
 
   async logIn(user, password) {
     const first = await ask('POST', '/sessions', { user, password, cookie: true });
-    const existing = await loginThatCaused(first);
-    const answer = existing === null ? first : await logInBeside(existing, user, password);
+    const existing = await existingLoginIfDenied(first);
+    const answer = existing === null ? first : await reuseOrReplaceLogin(existing, user, password);
     return answer.kind === 'fine' ? derive(answer.body) : answer;
   },
 
@@ -82,14 +82,14 @@ function isProvider(value: unknown): value is SignInProvider {
 }
 
 /** The browser may have a login although this tab shows the form. A request without that login's CSRF token is then denied. */
-async function loginThatCaused(answer: Answer): Promise<Body | null> {
+async function existingLoginIfDenied(answer: Answer): Promise<JsonObject | null> {
   if (answer.kind !== 'refused' || answer.code !== 'DENIED') return null;
   const current = await ask('GET', '/sessions/current');
   return current.kind === 'fine' ? current.body : null;
 }
 
 /** Replacing the existing login ends the sessions of the other tabs. So for the same user, only the password is checked. */
-async function logInBeside(existing: Body, user: string, password: string): Promise<Answer> {
+async function reuseOrReplaceLogin(existing: JsonObject, user: string, password: string): Promise<Answer> {
   const trial = await send('POST', '/sessions', { user, password }, {}, 'omit');
   if (trial.kind !== 'fine') return trial;
   await send(
@@ -104,7 +104,7 @@ async function logInBeside(existing: Body, user: string, password: string): Prom
 }
 
 /** The tab chooses id and secret, which makes the request idempotent. */
-async function derive({ csrfToken }: Body): Promise<LoginResult> {
+async function derive({ csrfToken }: JsonObject): Promise<LoginResult> {
   const names = { session: browserSecrets.hex(16), secret: browserSecrets.hex(32) };
   const answer = await ask('POST', '/sessions/derived', names, csrfToken);
   if (answer.kind !== 'fine') return answer;
@@ -145,13 +145,13 @@ async function send(
   }
 }
 
-function refusalIn(status: number, { code, detail }: Body): Answer {
+function refusalIn(status: number, { code, detail }: JsonObject): Answer {
   if (!isErrorCode(code)) return status === 401 ? { kind: 'logged-out' } : { kind: 'unreachable' };
   if (code === 'AUTH_REQUIRED' || code === 'SESSION_EXPIRED') return { kind: 'logged-out' };
   return { kind: 'refused', code, text: typeof detail === 'string' ? detail : errorTable[code].text };
 }
 
-function toRecord(value: unknown): Body {
+function toRecord(value: unknown): JsonObject {
   return typeof value === 'object' && value !== null ? { ...value } : {};
 }
 
