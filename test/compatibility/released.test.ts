@@ -97,7 +97,8 @@ for (const [format, commit] of Object.entries(releases)) {
     const writing = (async () => {
       while (state.updating) {
         const text = `message ${sent.length + 1}`;
-        t.match(await ann.send('ann', text), { kind: 'receipt' }, text);
+        const outcome = await ann.send('ann', text);
+        if (outcome.kind !== 'receipt') t.fail(text, { outcome });
         sent.push(text);
         await new Promise((resolve) => setTimeout(resolve, 100));
       }
