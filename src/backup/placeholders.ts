@@ -7,19 +7,13 @@ import { endsOf } from '../chat/conversations/conversation.ts';
 import type { ChatView } from '../chat/vocabulary/view.ts';
 import type { Gap, GapFiller } from '../store/salvage.ts';
 import type { StreamRecord } from '../store/state-store.ts';
+import type { Losses } from './records.ts';
 
 export const lostText = '(lost on a damaged disk)';
 const lostBody = { kind: 'text', text: lostText } as const;
 const noAccount = 0;
 const noSequence = 0;
 const pageIndexes = 65_536;
-
-export interface Losses {
-  messages: number;
-  /** Edits, deletions and reactions. Only the text of an edit is lost with its record: the rows have the rest. */
-  amendments: number;
-  pictures: number;
-}
 
 type PlaceholderView = Pick<ChatView, 'conversation' | 'threads'>;
 

@@ -18,6 +18,21 @@ export interface BackupHead {
   readonly term?: number;
   /** Approximate size of all files, for a progress bar. */
   readonly fileBytes: number;
+  /** Only in the backup of a damaged survivor. Older versions ignore it. */
+  readonly damage?: SourceDamage;
+}
+
+/** Numbers of records that were replaced by placeholders. */
+export interface Losses {
+  messages: number;
+  /** Edits, deletions and reactions. Only the text of an edit is lost with its record: the rows have the rest. */
+  amendments: number;
+  pictures: number;
+}
+
+export interface SourceDamage extends Readonly<Losses> {
+  /** The log was unusable, so the last changes may be missing. */
+  readonly log: boolean;
 }
 
 export interface BackupEnd {
@@ -132,6 +147,16 @@ function parseHead(value: Readonly<Record<string, unknown>>): BackupHead {
     index: parseCount(value, 'index'),
     ...(value.term === undefined ? {} : { term: parseCount(value, 'term') }),
     fileBytes: parseCount(value, 'fileBytes'),
+    ...(value.damage === undefined ? {} : { damage: parseDamage({ ...value.damage }) }),
+  };
+}
+
+function parseDamage(value: Readonly<Record<string, unknown>>): SourceDamage {
+  return {
+    messages: parseCount(value, 'messages'),
+    amendments: parseCount(value, 'amendments'),
+    pictures: parseCount(value, 'pictures'),
+    log: value.log === true,
   };
 }
 

@@ -4,7 +4,7 @@ import { decodeManifest } from '../protocol/manifest.ts';
 import type { StateStore } from '../store/state-store.ts';
 import { FrameReader } from '../store/transfer.ts';
 import { findManifest } from './reader.ts';
-import { type BackupRecord, encodeRecord } from './records.ts';
+import { type BackupRecord, encodeRecord, type SourceDamage } from './records.ts';
 
 export interface BackupSourceOptions {
   readonly store: Pick<StateStore, 'exportSnapshot'>;
@@ -14,6 +14,7 @@ export interface BackupSourceOptions {
   readonly nowMs: number;
   /** Approximate size of all files. */
   readonly fileBytes: number;
+  readonly damage?: SourceDamage | undefined;
 }
 
 export interface BackupFiles {
@@ -39,14 +40,15 @@ export async function* backupRecords(
 }
 
 async function* recordsOf(options: BackupSourceOptions): AsyncGenerator<BackupRecord, void, undefined> {
-  const { store, cluster, node, nowMs: madeMs, fileBytes } = options;
+  const { store, cluster, node, nowMs: madeMs, fileBytes, damage } = options;
   const { mark, chunks } = await store.exportSnapshot();
   const copy = chunks[Symbol.asyncIterator]();
   const manifests = new Set<string>();
   let frames = 0;
   try {
     const { index, term } = mark;
-    yield { kind: 'head', head: { version: 1, cluster, node, madeMs, index, term, fileBytes } };
+    const head = { version: 1, cluster, node, madeMs, index, term, fileBytes } as const;
+    yield { kind: 'head', head: damage === undefined ? head : { ...head, damage } };
     const reader = new FrameReader();
     for (let next = await copy.next(); next.done !== true; next = await copy.next()) {
       const frame = next.value;

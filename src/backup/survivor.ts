@@ -28,7 +28,8 @@ import { salvageState } from '../store/salvage.ts';
 import { blankDamagedBlocks } from '../store/table-blocks.ts';
 import { LogDamage } from '../wal/damage.ts';
 import { nodeDisk } from '../wal/node-disk.ts';
-import { type Losses, Placeholders } from './placeholders.ts';
+import { Placeholders } from './placeholders.ts';
+import type { Losses, SourceDamage } from './records.ts';
 import { type BackupFiles, backupRecords } from './source.ts';
 import { makeWorkingCopy } from './working-copy.ts';
 
@@ -36,8 +37,6 @@ export interface Survivor {
   readonly records: AsyncIterable<Uint8Array>;
   /** Why the log could not be used, so that the records have only the stored state. Null if it was used. */
   readonly logDamage: string | null;
-  /** What could not be read from a damaged state. Null if nothing was lost. */
-  readonly losses: Readonly<Losses> | null;
   /** Removes the copy. */
   close(): Promise<void>;
 }
@@ -70,20 +69,22 @@ function isStateDamage(error: unknown): error is CodedError {
 class RebuildableDamage extends CodedError {}
 
 /** Changes the working copy before it is opened. */
-type Preparation = (options: DataDirectoryOptions) => Promise<Survivor['losses']>;
+type Preparation = (options: DataDirectoryOptions) => Promise<Readonly<Losses>>;
 
-const keepState: Preparation = async () => null;
+const noLosses = { messages: 0, amendments: 0, pictures: 0 };
+
+const keepState: Preparation = async () => noLosses;
 
 const discardState: Preparation = async ({ disk }) => {
   for (const number of await stateNumbers(disk)) await noteDamage(disk, stateDirectory(number), 'unreadable');
-  return null;
+  return noLosses;
 };
 
 const salvage: Preparation = async (options) => {
   const machine = new ChatMachine();
   const placeholders = new Placeholders(machine, Math.floor(options.clock.wallMs()));
   await salvageState({ ...options, readRows: (rows) => machine.load(rows) }, placeholders);
-  return Object.values(placeholders.losses).some((count) => count > 0) ? placeholders.losses : null;
+  return placeholders.losses;
 };
 
 /** Begins with a new copy, since an earlier attempt may have changed it. */
@@ -107,7 +108,7 @@ async function attempt(root: string, options: DataDirectoryOptions, prepare: Pre
     const losses = await prepare(options);
     data = await openCopy(options);
     const { store, discarded } = data;
-    const { entries, damage } = await findTail(data);
+    const { entries, damage: tailDamage } = await findTail(data);
     const machine = new ChatMachine();
     await machine.load(store.rows());
     if ((await applyTail({ store, entries, machine })) === null)
@@ -115,13 +116,19 @@ async function attempt(root: string, options: DataDirectoryOptions, prepare: Pre
     await verifyRecords(store, entries[0]?.index === FOUNDING_INDEX + 1);
     const nowMs = Math.floor(clock.wallMs());
     const fileBytes = machine.files.clusterBytes;
-    const records = backupRecords({ store, files: filesIn(root), cluster, node, nowMs, fileBytes });
-    return { records, logDamage: data.logDamage ?? damage, losses, close };
+    const logDamage = data.logDamage ?? tailDamage;
+    const damage = damageOf(losses, logDamage !== null);
+    const records = backupRecords({ store, files: filesIn(root), cluster, node, nowMs, fileBytes, damage });
+    return { records, logDamage, close };
   } catch (error) {
     // The first error is the cause.
     await close().catch(() => undefined);
     throw error;
   }
+}
+
+function damageOf(losses: Readonly<Losses>, log: boolean): SourceDamage | undefined {
+  return log || Object.values(losses).some((count) => count > 0) ? { ...losses, log } : undefined;
 }
 
 /** Finds damage before the backup begins, since standard output cannot be rewound. */

@@ -82,19 +82,19 @@ async function contentOf(directory: string): Promise<readonly string[]> {
 async function rescue(t: Test, root: string, scratch?: string) {
   const before = await contentOf(t.testdirName);
   try {
-    const { records, logDamage, losses, close } = await openSurvivor(root, clock, scratch);
+    const { records, logDamage, close } = await openSurvivor(root, clock, scratch);
     const reader = new BackupReader();
     for await (const piece of records) await reader.write(piece);
     await close();
     const { head, end } = reader.finish();
-    return { index: head.index, term: head.term, missing: end.missing, logDamage, losses };
+    return { index: head.index, term: head.term, missing: end.missing, logDamage, damage: head.damage };
   } finally {
     t.strictSame(await contentOf(t.testdirName), before, 'nothing is changed or left behind');
   }
 }
 
 function whole({ index, term }: Position) {
-  return { index: index + entriesInLog, term: term + 1, missing: 0, logDamage: null, losses: null };
+  return { index: index + entriesInLog, term: term + 1, missing: 0, logDamage: null, damage: undefined };
 }
 
 t.test('survivor: the backup ends with the last entry of the log', async (t) => {
@@ -132,7 +132,7 @@ for (const [what, logStart, logDamage] of [
 ] as const) {
   t.test(`survivor: entries ${what} are not applied`, async (t) => {
     const { root, mark } = await killedNode(t, { logStart });
-    t.match(await rescue(t, root), { index: mark.index, term: mark.term, logDamage });
+    t.match(await rescue(t, root), { index: mark.index, term: mark.term, logDamage, damage: { log: true } });
   });
 }
 
@@ -153,8 +153,8 @@ async function damageFirstValue(state: string, range: Range): Promise<void> {
 t.test('survivor: damaged messages are counted, and a damaged row is refused', async (t) => {
   const { root, state, mark } = await killedNode(t);
   await damageFirstValue(state, STREAM_RANGE);
-  const losses = { messages: 21, amendments: 0, pictures: 0 };
-  t.strictSame(await rescue(t, root), { ...whole(mark), losses });
+  const damage = { messages: 21, amendments: 0, pictures: 0, log: false };
+  t.strictSame(await rescue(t, root), { ...whole(mark), damage });
   await damageFirstValue(state, ROW_RANGE);
   await t.rejects(rescue(t, root), { code: 'DATA_DAMAGED', message: /"r!.* is damaged/ });
 });
@@ -169,7 +169,7 @@ t.test('survivor: damaged messages are rebuilt from a log that has all entries',
 t.test('survivor: a log that ends before a damaged state does not replace it', async (t) => {
   const { root, state, mark } = await killedNode(t, { logStart: () => ({ index: FOUNDING_INDEX, term: 1 }) });
   await damageFirstValue(state, STREAM_RANGE);
-  t.match(await rescue(t, root), { index: mark.index, losses: { messages: 21 }, logDamage: /./ });
+  t.match(await rescue(t, root), { index: mark.index, damage: { messages: 21, log: true }, logDamage: /./ });
 });
 
 t.test('survivor: refuses a lost state with a compacted log, and a directory without data', async (t) => {

@@ -39,9 +39,12 @@ t.test('damaged table: the other messages are saved, restored and delivered', as
   const saved = await runAdmin(cluster, 'backup', file, '--survivor', data);
   const lost = Number(/messages: (\d+)/.exec(saved.text)?.[1]);
   t.ok(saved.code === 1 && lost > 0 && lost < 1_000, saved.text);
-  t.notMatch(saved.text, /is whole/);
+  const verified = await runAdmin(cluster, 'backup', 'verify', file, '--json');
+  t.strictSame(JSON.parse(verified.text).damage, { messages: lost, amendments: 0, pictures: 0, log: false });
   await cluster.wipe(1);
-  t.match(await runAdmin(cluster, 'restore', file, '--data', data), { code: 0 });
+  const restored = await runAdmin(cluster, 'restore', file, '--data', data);
+  t.match(restored, { code: 0, text: `messages: ${lost};` });
+  t.notMatch(saved.text + restored.text, /is whole/);
   await cluster.restart(1);
 
   const bob = connect({ nodes: cluster.httpAddresses });

@@ -3,9 +3,9 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { decryptBackup, encryptBackup } from '../../backup/envelope.ts';
-import { type Losses, lostText } from '../../backup/placeholders.ts';
+import { lostText } from '../../backup/placeholders.ts';
 import { BackupReader, type BackupSink, type BackupSummary } from '../../backup/reader.ts';
-import type { BackupHead } from '../../backup/records.ts';
+import type { SourceDamage } from '../../backup/records.ts';
 import { Restorer } from '../../backup/restorer.ts';
 import { createSecret, findSecret, type SecretLocation } from '../../backup/secret.ts';
 import { openSurvivor, type Survivor } from '../../backup/survivor.ts';
@@ -101,7 +101,7 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
     printNote(`Created ${place.path}. Keep a copy on another machine: the backup cannot be read without it.`);
   await refuseProtectedFile(args, target);
   const done: BackupSummary[] = [];
-  const { failure, logDamage, losses } = await readRecords(args, target, async (pieces) => {
+  const { failure, logDamage } = await readRecords(args, target, async (pieces) => {
     const content = checked(measured(pieces, workBar('backup'), null), (summary) => done.push(summary));
     const file = encryptBackup(content, head, find);
     if (target !== standard) await writeWhole(target, file);
@@ -111,25 +111,15 @@ async function writeBackup(args: Arguments, target: string): Promise<number> {
   const summary = done.at(-1);
   if (failure !== null) return printFailure(failure, args);
   if (summary === undefined) throw new CodedError('INTERNAL', 'The backup has no end.');
-  const isSourceWhole = logDamage === null && losses === null;
-  report(args, target, summary, target === standard ? printNote : console.log, isSourceWhole);
-  if (losses !== null) printNote(lossNote(losses));
-  if (args.text('survivor') !== undefined) printNote(survivorNote(summary.head, logDamage));
-  return summary.end.missing === 0 && isSourceWhole ? 0 : exitRejected;
+  const { term, damage } = summary.head;
+  report(args, target, summary, target === standard ? printNote : console.log);
+  if (logDamage !== null) printNote(logDamage);
+  if (args.text('survivor') !== undefined)
+    printNote(`It ends in term ${term}. Of several survivors, use the highest term, then the highest index.`);
+  return summary.end.missing === 0 && damage === undefined ? 0 : exitRejected;
 }
 
-function lossNote({ messages, amendments, pictures }: Losses): string {
-  const counts = `messages: ${messages}; edits, deletions or reactions: ${amendments}; profile pictures: ${pictures}`;
-  return `The state is damaged, and some records could not be read (${counts}). Lost texts now read "${lostText}".`;
-}
-
-function survivorNote({ term, index }: BackupHead, logDamage: string | null): string {
-  const choice = `It ends in term ${term}. Of several survivors, use the highest term, then the highest index.`;
-  if (logDamage === null) return choice;
-  return `The log could not be used, so any changes after index ${index} are missing. ${logDamage}\n${choice}`;
-}
-
-interface Reading extends Pick<Survivor, 'logDamage' | 'losses'> {
+interface Reading extends Pick<Survivor, 'logDamage'> {
   readonly failure: Awaited<ReturnType<OperatorClient['read']>>;
 }
 
@@ -143,12 +133,12 @@ async function readRecords(
   if (directory === undefined) {
     const client = await operatorClient(args);
     const failure = await client.read('/admin/backup', receive, { canRestart: target !== standard });
-    return { failure, logDamage: null, losses: null };
+    return { failure, logDamage: null };
   }
   const survivor = await openSurvivor(resolve(directory), systemClock, args.text('scratch'));
   try {
     await receive(survivor.records);
-    return { failure: null, logDamage: survivor.logDamage, losses: survivor.losses };
+    return { failure: null, logDamage: survivor.logDamage };
   } finally {
     await survivor.close();
   }
@@ -273,21 +263,31 @@ function report(
   file: string,
   { head, end, bytes }: BackupSummary,
   print: (text: string) => void,
-  isSourceWhole = true,
 ): void {
-  const { cluster, index, term, madeMs, node } = head;
+  const { cluster, index, term, madeMs, node, damage } = head;
   const made = new Date(madeMs).toISOString();
   if (args.has('json')) {
     const { pieces, missing } = end;
-    print(JSON.stringify({ file, cluster, node, index, term, made, bytes, pieces, missing }));
+    print(JSON.stringify({ file, cluster, node, index, term, made, bytes, pieces, missing, damage }));
     return;
   }
   const lacking = end.missing === 0 ? '' : `, ${end.missing} more that no node had`;
   const files = `${end.pieces} parts of files${lacking}.`;
-  const verdict = isSourceWhole ? ` ${end.missing === 0 ? 'It' : 'The rest'} is whole.` : '';
+  const verdict = damage === undefined ? ` ${end.missing === 0 ? 'It' : 'The rest'} is whole.` : '';
   const name = file === standard ? 'The backup' : file;
   print(
     `${name}: cluster ${cluster} at log index ${index}, ${made}; ${formatBytes(bytes)}, ${files}${verdict}`,
+  );
+  if (damage !== undefined) reportDamage(damage, index, print);
+}
+
+function reportDamage(damage: SourceDamage, index: number, print: (text: string) => void): void {
+  const { messages, amendments, pictures, log } = damage;
+  if (log) print(`The node's log could not be used, so any changes after index ${index} are missing.`);
+  if (messages + amendments + pictures === 0) return;
+  const counts = `messages: ${messages}; edits, deletions or reactions: ${amendments}; profile pictures: ${pictures}`;
+  print(
+    `The node's state was damaged, and some records are lost (${counts}). Their texts read "${lostText}".`,
   );
 }
 
