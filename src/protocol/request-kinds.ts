@@ -24,6 +24,7 @@ const reads: Readonly<Record<ReadRequest['op'], true>> = {
   pins: true,
   thread: true,
   threads: true,
+  'unread-mention': true,
 };
 
 export function isRead(request: ClientRequest): request is ReadRequest {

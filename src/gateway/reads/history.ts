@@ -25,7 +25,7 @@ export interface HistoryOptions {
 }
 
 const pauseMs = 5;
-const pageRecords = 64;
+export const pageRecords = 64;
 /** Reading a few records in between costs less than another read. */
 const maxPickGap = 8;
 /** JSON of the messages in one reply; the rest of the frame takes the envelope. */

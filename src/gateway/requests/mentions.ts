@@ -21,6 +21,11 @@ export interface Mentions {
   readonly all: boolean;
 }
 
+/** A quick test before `mentionsIn`. */
+export function mayMention(text: string): boolean {
+  return /[@\uff20\ufe6b]|^\S+[:,]/.test(text);
+}
+
 export function mentionsIn(view: Pick<ChatView, 'accountByName'>, text: string): Mentions {
   const accounts = new Set<AccountId>();
   let all = false;

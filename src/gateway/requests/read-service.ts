@@ -21,6 +21,7 @@ import { ThreadReads } from '../reads/thread-reads.ts';
 import type { AccountService } from './account-service.ts';
 import type { AmendmentService } from './amendment-service.ts';
 import type { HookService } from './hook-service.ts';
+import { MentionIndex } from './mention-index.ts';
 import { preparedName } from './name-preparation.ts';
 import type { OutboundService } from './outbound-service.ts';
 import { receipt, rejection } from './replies.ts';
@@ -51,8 +52,9 @@ export class ReadService {
   readonly #people: PeopleReads;
   readonly #threads: ThreadReads;
   readonly #search: MessageSearch;
+  readonly #mentions: MentionIndex;
   readonly #pager: ListPager;
-  /** For lists that have no pages. */
+  /** For work that cannot be divided into pages. */
   readonly #budget: TurnBudget;
 
   constructor(options: ReadServiceOptions) {
@@ -64,6 +66,7 @@ export class ReadService {
     this.#search = new MessageSearch(view, history, search);
     this.#pager = new ListPager(new TurnQueue(options.clock));
     this.#budget = new TurnBudget(options.clock, turnBudgetMs);
+    this.#mentions = new MentionIndex(view, history, this.#budget);
   }
 
   /** Rejects with `CodedError`. */
@@ -156,6 +159,10 @@ export class ReadService {
       case 'threads': {
         const followed = await this.#budget.run(context, () => this.#threads.followed(account, request));
         return { op: 'threads', threads: await this.#threads.entriesOf(account, followed) };
+      }
+      case 'unread-mention': {
+        const conversation = history.byId(account, request.conversation);
+        return { op: 'unread-mention', sequence: await this.#mentions.newestUnread(account, conversation) };
       }
       case 'find':
         return await this.#search.find(account, request);

@@ -1,10 +1,10 @@
-/** What people keep track of in their conversations: threads, pins and preferences. */
+/** What people keep track of in their conversations: mentions, threads, pins and preferences. */
 import { Type } from '@sinclair/typebox';
 import { message } from './message-entries.ts';
 import { preferences } from './message-reads.ts';
 import { amendable, ofMessage, unknown } from './messages.ts';
 import { amendment, type Change, change, type Operation } from './operation.ts';
-import { closed, flag, natural, positive, staleness, text } from './schemas.ts';
+import { closed, flag, natural, nullable, positive, staleness, text } from './schemas.ts';
 
 const tag = 'conversations';
 const messages = { messages: Type.Array(message) };
@@ -63,6 +63,11 @@ export const attentionChanges = {
 } as const satisfies Record<string, Change>;
 
 export const attentionReads = {
+  'unread-mention': {
+    scope: 'read',
+    fields: { conversation: text, ...staleness },
+    answer: { sequence: nullable(positive) },
+  },
   pins: {
     scope: 'read',
     fields: { conversation: text, ...staleness },

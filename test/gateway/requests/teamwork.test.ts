@@ -40,6 +40,7 @@ t.test('private groups: outsiders get the same answers as for a group that does 
       { op: 'history', with: to, limit: 1 },
       { op: 'history', with: conversation, limit: 1 },
       { op: 'pins', conversation },
+      { op: 'unread-mention', conversation },
       { op: 'thread', ...message },
       { op: 'typing', with: to },
     ];
