@@ -43,6 +43,7 @@ const transientEvents: ReadonlySet<string> = new Set([
   'presence',
   'typing',
   'missed',
+  'skipped',
 ]);
 
 export class Client extends ClientRequests {
@@ -309,6 +310,7 @@ export class Client extends ClientRequests {
     const departs = event.ev === 'group' && (event.kind === 'left' || event.kind === 'removed');
     // After rejoining, the sequence continues behind the messages that were missed.
     if (departs && event.user === this.#keeper.user) this.#inbox.forget(event.conversation);
+    if (event.ev === 'skipped') this.#inbox.forget(event.conversation);
     if (event.ev === 'changed' && event.what === 'read')
       this.#acknowledger.confirmed(event.conversation, event.sequence);
     this.#eventListeners.emit(event);

@@ -37,7 +37,7 @@ export interface ClientOptions {
   /** Sends a change only when the earlier ones are answered. Otherwise a change that has to be repeated can take effect after later ones. */
   readonly keepsOrder?: boolean;
   readonly onStatus?: StatusListener;
-  /** Program and version, shown in the nodes' logs. */
+  /** Program and version: `client` of the hello (docs/protocol.md). */
   readonly name?: string;
 }
 
@@ -91,6 +91,17 @@ export type SendOptions = Pick<RequestOf<'send'>, 'replyTo' | 'thread' | 'manner
  */
 export type ClientEvent = Extract<
   NativeEvent,
-  { readonly ev: 'group' | 'changed' | 'delivered' | 'read' | 'amended' | 'presence' | 'typing' | 'missed' }
+  {
+    readonly ev:
+      | 'group'
+      | 'changed'
+      | 'delivered'
+      | 'read'
+      | 'amended'
+      | 'presence'
+      | 'typing'
+      | 'missed'
+      | 'skipped';
+  }
 >;
 export type EventListener = (event: ClientEvent) => void;

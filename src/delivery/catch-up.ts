@@ -21,6 +21,10 @@ import type { SharedReads, SharedStream } from './shared-reads.ts';
 /** Records held at once over all streams; at least one for each. */
 const heldRecords = 512;
 const pageRecordsMax = 64;
+/** Groups with more than `each` missed messages are skipped if they have more than `together`. Fewer cost less than the client's reloads. */
+export const maxUnskipped = { each: 100, together: 1_000 };
+
+export type SkipListener = (conversation: ConversationId) => void;
 
 /**
  * Where to begin: after the delivered cursors, or after a log index. The lobby has no delivered cursors, so it always uses a log index;
@@ -69,16 +73,28 @@ interface Feed {
 
 /**
  * Yields the account's messages after `start` and its amendments after the log index `amendedAfter` (null: none), ascending by index.
- * Covers everything that the view contains at the first `next`.
+ * Covers everything that the view contains at the first `next`. With `onSkipped`, a long backlog yields only its newest message.
  */
 export async function* readMissed(
   ports: CatchUpPorts,
   account: AccountId,
   start: Start,
   amendedAfter: number | null = null,
+  onSkipped?: SkipListener,
 ): AsyncGenerator<Push | AmendmentPush, void, void> {
   // The view changes while the store is read: take what is needed now.
-  const wanted = [...messageFeeds(ports, account, start), ...amendmentFeeds(ports, account, amendedAfter)];
+  const messages = messageFeeds(ports, account, start);
+  let wanted = [...messages, ...amendmentFeeds(ports, account, amendedAfter)];
+  if (onSkipped !== undefined) {
+    const long = await longBacklogs(ports, messages);
+    const skipped = new Set(long.map(({ source }) => source.conversation));
+    for (const id of skipped) onSkipped(id);
+    wanted = [
+      ...wanted.filter(({ source }) => !skipped.has(source.conversation)),
+      // Its acknowledgement moves the delivered cursor.
+      ...long.map(({ source }) => ({ source, first: source.last, after: null })),
+    ];
+  }
   const pageRecords = Math.max(
     1,
     Math.min(pageRecordsMax, Math.floor(heldRecords / Math.max(1, wanted.length))),
@@ -109,6 +125,35 @@ interface Wanted {
   readonly source: Source;
   readonly first: number;
   readonly after: number | null;
+}
+
+/** The feeds to skip. Direct conversations are never skipped, since their senders are told of each delivery. */
+async function longBacklogs(ports: CatchUpPorts, feeds: readonly Wanted[]): Promise<readonly Wanted[]> {
+  const { each, together } = maxUnskipped;
+  const long: Wanted[] = [];
+  let missed = 0;
+  for (const feed of feeds) {
+    const { source, first, after } = feed;
+    const isDirect = ports.view.conversation(source.conversation)?.kind === 'direct';
+    if (isDirect || !(await hasMoreThan(ports, feed, each))) continue;
+    long.push(feed);
+    if (missed > together) continue;
+    const behind = after === null ? source.first() : await firstAfter(ports, source, after);
+    missed += source.last + 1 - Math.max(first, behind);
+  }
+  return missed > together ? long : [];
+}
+
+async function hasMoreThan(
+  ports: CatchUpPorts,
+  { source, first, after }: Wanted,
+  count: number,
+): Promise<boolean> {
+  const sequence = source.last - count;
+  if (sequence < Math.max(first, source.first())) return false;
+  if (after === null) return true;
+  const recent = ports.recent?.after(source.stream, after, source.last, count) ?? null;
+  return recent === null && (await isAfter(ports, source, sequence, after));
 }
 
 /** With its first page. */

@@ -9,9 +9,9 @@ import type { ErrorCode } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { StateChange } from '../chat/vocabulary/change-types.ts';
 import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
-import type { AccountId, CursorAdvance, DeliveryReceipt } from '../chat/vocabulary/types.ts';
+import type { AccountId, ConversationId, CursorAdvance, DeliveryReceipt } from '../chat/vocabulary/types.ts';
 import type { StateStore } from '../store/state-store.ts';
-import { readMissed, type Start } from './catch-up.ts';
+import { readMissed, type SkipListener, type Start } from './catch-up.ts';
 import type { Hub } from './hub.ts';
 import type { AmendmentPush, DeliveryView, Push, Sink } from './ports.ts';
 import { withoutDeleted } from './present-form.ts';
@@ -109,7 +109,7 @@ export class Outbox implements Subscriber {
     this.account = options.account;
     if (options.start.kind === 'after') this.#position = options.start.index;
     this.#unsubscribe = ports.hub.subscribe(this);
-    void this.#catchUp(options.start);
+    void this.#catchUp(options.start, this.#sink.maySkip ? (id) => this.#skipped(id) : undefined);
   }
 
   /** Log index up to which everything was delivered. */
@@ -274,10 +274,10 @@ export class Outbox implements Subscriber {
     this.#watchStall();
   }
 
-  async #catchUp(start: Start): Promise<void> {
+  async #catchUp(start: Start, onSkipped?: SkipListener): Promise<void> {
     this.#reading = true;
     try {
-      await this.#readRounds(start);
+      await this.#readRounds(start, onSkipped);
     } catch (error) {
       // The store is damaged or a read failed: the client resumes on another node.
       this.#cut('INTERNAL', error);
@@ -287,7 +287,7 @@ export class Outbox implements Subscriber {
   }
 
   /** Each round reads up to the hub's index at its start; newer events wait in the backlog. Repeats until the backlog does not overflow. */
-  async #readRounds(start: Start): Promise<void> {
+  async #readRounds(start: Start, onSkipped?: SkipListener): Promise<void> {
     const pause = (): Promise<void> => new Promise((resolve) => this.#ports.clock.after(pauseMs, resolve));
     const ports = { pause, ...this.#ports };
     let from = start;
@@ -299,7 +299,13 @@ export class Outbox implements Subscriber {
       // A login reads all messages in their current form, so it needs no earlier amendments.
       const behind = from.kind === 'after' ? from.index : told;
       const amendedAfter = this.#sink.amended === undefined ? null : behind;
-      for await (const push of readMissed(ports, this.account, from, amendedAfter)) {
+      for await (const push of readMissed(
+        ports,
+        this.account,
+        from,
+        amendedAfter,
+        from === start ? onSkipped : undefined,
+      )) {
         if (this.#window >= limits.outboxBytes) await this.#waitForWindow();
         if (!this.#isPushing) return;
         this.#deliverWaiting(push);
@@ -310,6 +316,10 @@ export class Outbox implements Subscriber {
     } while (this.#overflowed);
     this.#behind = false;
     this.#sink.caughtUp(this.#position);
+  }
+
+  #skipped(conversation: ConversationId): void {
+    if (this.#isPushing) this.#sink.skipped?.(conversation);
   }
 
   async #waitForWindow(): Promise<void> {

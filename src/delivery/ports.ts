@@ -1,7 +1,7 @@
 /** What delivery needs from its neighbours. The engine's bus and the store implement these structurally. */
 import type { ErrorCode } from '../base/errors.ts';
 import type { AmendmentChange } from '../chat/vocabulary/amendment-types.ts';
-import type { CursorAdvance, Message } from '../chat/vocabulary/types.ts';
+import type { ConversationId, CursorAdvance, Message } from '../chat/vocabulary/types.ts';
 import type { ChatView } from '../chat/vocabulary/view.ts';
 import type { AmendedEntry, MessageEntry } from '../protocol/requests.ts';
 
@@ -53,6 +53,10 @@ export interface Sink {
   amended?(push: AmendmentPush): number;
   /** For clients that show single reactions instead of their sum. */
   readonly wantsEveryReaction?: boolean;
+  /** The client loads history itself, so a long backlog may be left out when it connects. */
+  readonly maySkip?: boolean;
+  /** Called before the first push, for each conversation of which only the newest message follows. */
+  skipped?(conversation: ConversationId): void;
   /** Everything up to this log index has been pushed. */
   caughtUp(index: number): void;
   /** The outbox is closed. The sink closes its connection and logs the cause, if there is one. */

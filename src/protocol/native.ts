@@ -9,6 +9,8 @@ import type { ChangeRequest, ReadRequest } from './operations.ts';
 import type { AmendedEntry, MessageEntry, PersonEntry, Success, UserEntry } from './requests.ts';
 
 export const nativeVersion = 1;
+/** Ends `Hello.client` if the client accepts the event `skipped`. It is not a key, because earlier nodes refuse unknown keys. */
+export const skipOption = ' +skip';
 
 /** First frame of a connection. The client made session and secret itself (32 and 64 hex digits of a CSPRNG). */
 export interface Hello {
@@ -18,7 +20,7 @@ export interface Hello {
   readonly secret: string;
   /** Log index of the last event seen: delivery goes on after it. Without it: after the account's delivered cursors. */
   readonly after?: number;
-  /** Free text for logs: program and version. */
+  /** Program and version, optionally followed by `skipOption`. */
   readonly client?: string;
 }
 
@@ -156,6 +158,8 @@ export type NativeEvent =
   | { readonly ev: 'typing'; readonly conversation: string; readonly user: string }
   /** Events that are sent only once may have been skipped. */
   | { readonly ev: 'missed' }
+  /** Of what the client has missed in this conversation, it gets only the newest message. */
+  | { readonly ev: 'skipped'; readonly conversation: string }
   | Pong
   /** The node closes this connection next. */
   | {

@@ -1,6 +1,8 @@
-/** The message list with real keys and wheel events, and a reload while the page's node is down. */
+/** The message list with real keys and wheel events, a long absence, and a reload while the page's node is down. */
 import type { Page } from 'playwright-core';
 import t from 'tap';
+import { connect } from '../../src/client/index.ts';
+import { logInOn, openConversation } from '../harness/chat-page.ts';
 import { until } from '../harness/until.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
 
@@ -27,6 +29,59 @@ async function type(page: Page, ...lines: readonly string[]): Promise<void> {
 }
 
 await inBrowser({ label: 'reading-pages' }, async (env) => {
+  t.test(
+    'page: after a long absence it skips the backlog, and continues at the first unread message',
+    async (t) => {
+      const bob = connect({ nodes: env.cluster.httpAddresses });
+      t.teardown(() => bob.close());
+      for (const name of ['bob', 'zoe']) await bob.register(name, 'pw');
+      await bob.login('bob', 'pw');
+      for (const group of ['open', 'other']) {
+        await bob.createGroup(group);
+        await bob.request({ op: 'add-member', group, user: 'zoe' });
+      }
+      const { page, context, errors } = await env.open('about:blank');
+      let received = '';
+      let isAsleep = false;
+      const closers: (() => Promise<void>)[] = [];
+      await page.routeWebSocket(/\/ws$/, (socket) => {
+        if (isAsleep) return void socket.close();
+        closers.push(() => socket.close());
+        socket.connectToServer().onMessage((frame) => {
+          received += frame;
+          socket.send(frame);
+        });
+      });
+      await page.goto(env.url(1));
+      await logInOn(page, 'zoe', 'pw');
+      await openConversation(page, '#open');
+      const { value } = Object(await bob.send('#open', 'a tpyo'));
+      await inView(page, 'a tpyo');
+      await page.locator('#composer').fill('a draft');
+
+      isAsleep = true;
+      await Promise.all(closers.map((close) => close()));
+      await bob.edit(value.conversation, value.sequence, 'a typo');
+      await bob.send('#open', 'first unread');
+      await bob.send('#other', 'long ago, @zoe');
+      for (const to of ['#open', '#open', '#open', '#other'])
+        await Promise.all(Array.from({ length: 500 }, () => bob.send(to, `filler of ${to}`)));
+      isAsleep = false;
+
+      const marked = page.getByRole('link', { name: /^other mentions you.*501 unread/ });
+      await marked.waitFor();
+      await inView(page, 'a typo');
+      await inView(page, 'first unread');
+      await page.getByRole('link', { name: /^open.*1,?501 unread/ }).waitFor();
+      t.equal(await page.locator('#composer').inputValue(), 'a draft');
+      t.ok(received.split('filler of #other').length < 100, 'few messages of the other group are loaded');
+      await page.reload();
+      await marked.waitFor();
+      t.same(errors, []);
+      await context.close();
+    },
+  );
+
   t.test(
     'page: it scrolls to sent, found and requested messages, and reloads while its node is down',
     async (t) => {

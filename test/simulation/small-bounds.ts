@@ -29,7 +29,12 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/chat/sessions/sessions.ts': { expiriesPerEntry: [1, 1] },
   'src/client/inbox.ts': { maxQueuedEvents: few, maxKnownConversations: [1, 2] },
   'src/client/request-queue.ts': { maxInterrupted: few },
-  'src/delivery/catch-up.ts': { heldRecords: few, pageRecordsMax: few },
+  'src/delivery/catch-up.ts': {
+    heldRecords: few,
+    pageRecordsMax: few,
+    'maxUnskipped.each': [1, 2],
+    'maxUnskipped.together': few,
+  },
   'src/delivery/cursors.ts': { batchCursors: few },
   'src/delivery/deferred-events.ts': {
     'crowdReaders.notices': [1, 2],
@@ -70,6 +75,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/gateway/reads/history.ts': { pageRecords: few },
   'src/gateway/reads/limited-store.ts': { storeReadsAtOnce: few },
   'src/gateway/requests/fan-out-limit.ts': { deliveriesPerMs: few, burstMs: [0, 0], minReaders: [1, 2] },
+  'src/gateway/requests/mention-index.ts': { 'maxIndexed.conversations': few, 'maxIndexed.mentions': few },
   'src/gateway/requests/writer-pacer.ts': { maxOverdue: few },
   'src/replication/formats/peer-frames.ts': { FRAME_TARGET_BYTES: fewEntriesBytes },
   'src/replication/membership/member-plan.ts': { CAUGHT_UP_ENTRIES: few },

@@ -27,6 +27,7 @@ export class NativeOutput implements Sink {
   isCompact = false;
   /** The client watches contacts only, so it is unlikely to know other people. */
   wantsAuthors = false;
+  maySkip = false;
   readonly #writer: FrameWriter;
   readonly #dependencies: NativeDependencies;
   readonly #connection: Connection;
@@ -93,6 +94,10 @@ export class NativeOutput implements Sink {
   amended(push: AmendmentPush): number {
     push.forms.native ??= encodeAmendment(push);
     return this.#pushPart(push.forms.native, Buffer.byteLength(push.forms.native));
+  }
+
+  skipped(conversation: string): void {
+    this.write({ ev: 'skipped', conversation });
   }
 
   caughtUp(index: number): void {

@@ -8,7 +8,7 @@ import { limits } from '../../base/limits.ts';
 import type { AccountId, Numbering } from '../../chat/vocabulary/types.ts';
 import { isCompactFrame } from '../../protocol/compact-frames.ts';
 import type { Correlation, Hello, NumberedRequest, QueryRequest } from '../../protocol/native.ts';
-import { nativeVersion } from '../../protocol/native.ts';
+import { nativeVersion, skipOption } from '../../protocol/native.ts';
 import { type NativeInput, parseNative } from '../../protocol/native-codec.ts';
 import type { Reply, Success } from '../../protocol/requests.ts';
 import type { Admission } from '../connections/address-limits.ts';
@@ -171,6 +171,7 @@ export class NativeSession {
     this.#context = new ConnectionContext(hello.session, this.#context.address);
     this.#secretHash = hashSecret(hello.secret);
     this.#identify(hello);
+    this.#output.maySkip = hello.client?.endsWith(skipOption) === true;
     const { service, counters } = this.#dependencies;
     const isCrowded = (): boolean => counters.nativeConnections >= crowdConnections;
     try {

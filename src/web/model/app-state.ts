@@ -100,6 +100,8 @@ export interface AppState {
   readonly ownership: Ownership;
   readonly loading: { readonly older: boolean; readonly newer: boolean };
   readonly composerMode: ComposerMode;
+  /** Counts how often the open conversation was opened again, which resets its scroll position. */
+  readonly reopenings: number;
   /** A message to scroll to when its conversation opens. */
   readonly scrollTarget: (MessagePlace & { readonly thread: ThreadRoot }) | null;
   readonly outbox: Outbox;
@@ -147,6 +149,7 @@ export function initialState(settings: Settings): AppState {
     ownership: noOwnership,
     loading: { older: false, newer: false },
     composerMode: { kind: 'new' },
+    reopenings: 0,
     scrollTarget: null,
     outbox: [],
     online: new Set(),

@@ -4,6 +4,7 @@ import { limits } from '../../base/limits.ts';
 import type { Client } from '../../client/client.ts';
 import type { Status } from '../../client/status.ts';
 import type { Session } from '../../client/types.ts';
+import { skipOption } from '../../protocol/native.ts';
 import type { AppState } from '../model/app-state.ts';
 import { FailoverMonitor } from '../model/failover.ts';
 import { AccessTokens } from './access-tokens.ts';
@@ -12,6 +13,7 @@ import { DirectoryLoader } from './directory-loader.ts';
 import { Groups } from './groups.ts';
 import { ListRefresher } from './list-refresher.ts';
 import { LoadScheduler } from './load-scheduler.ts';
+import { MentionFinder } from './mention-finder.ts';
 import { Notifier } from './notifier.ts';
 import { Organizer } from './organizer.ts';
 import { OwnershipTracker } from './ownership-tracker.ts';
@@ -22,6 +24,7 @@ import { type NewMessage, Reader } from './reader.ts';
 import { ReloadEvents } from './reload-events.ts';
 import { Router } from './router.ts';
 import { Sender } from './sender.ts';
+import { SkippedMessages } from './skipped-messages.ts';
 import type { Store } from './store.ts';
 import { ThreadReader } from './thread-reader.ts';
 
@@ -60,6 +63,8 @@ export class ChatSession {
   readonly #refresher: ListRefresher;
   readonly #loads: LoadScheduler;
   readonly #reloadEvents: ReloadEvents;
+  readonly #mentions: MentionFinder;
+  readonly #skipped: SkippedMessages;
   #isClosed = false;
 
   /** `session` null: starts a new one, which is not logged in. */
@@ -76,7 +81,7 @@ export class ChatSession {
     const client = new PageClient({
       ...ports,
       ...(session === null ? {} : { session: { id: session.id, secret: session.secret } }),
-      name: 'conclave web',
+      name: `conclave web${skipOption}`,
       keepsOrder: true,
       onStatus: (status) => this.#statusChanged(status),
     });
@@ -95,9 +100,6 @@ export class ChatSession {
     this.#refresher = new ListRefresher({ client, events, store, reader, clock, random });
     const mayWait = (): boolean => store.state.isListLoaded;
     this.#loads = new LoadScheduler({ client, clock, random, mayWait, load: () => this.#load() });
-    client.onEvent(({ ev }) => {
-      if (ev === 'missed') this.#loads.missedEvents();
-    });
     this.threads = new ThreadReader(client, store);
     this.organizer = new Organizer(client, store, reader);
     this.people = new DirectoryLoader(client, store);
@@ -107,6 +109,12 @@ export class ChatSession {
     this.groups = new Groups({ client, events, store, reader, details: this.details });
     const { threads, organizer, groups } = this;
     this.router = new Router({ store, reader, threads, organizer, groups });
+    this.#mentions = new MentionFinder(client, store);
+    this.#skipped = new SkippedMessages({ store, reader, mentions: this.#mentions, router: this.router });
+    client.onEvent((event) => {
+      if (event.ev === 'missed') this.#loads.missedEvents();
+      if (event.ev === 'skipped') void this.#skipped.reload(event.conversation);
+    });
     this.tokens = new AccessTokens({ client, secrets: ports.secrets, digest: ports.digest });
     this.#ownership = new OwnershipTracker({ client, store, storage: ports.browser });
   }
@@ -129,6 +137,7 @@ export class ChatSession {
       this.details.reload(),
     ]);
     await Promise.all([this.#ownership.start(user), this.organizer.countUnreadInLobby()]);
+    await this.#mentions.search();
   }
 
   async #loadPeople(): Promise<void> {
@@ -149,6 +158,7 @@ export class ChatSession {
     this.#refresher.stop();
     this.#loads.stop();
     this.#reloadEvents.stop();
+    this.#skipped.stop();
     this.presence.stop();
     this.details.stop();
     void this.client.close();

@@ -65,7 +65,7 @@ export class DetailsLoader {
     if (event.ev === 'group') void this.#members.run();
     if (event.ev === 'changed' && event.what === 'group' && event.field === 'moderators')
       void this.#members.run();
-    if (event.ev === 'changed' && event.what === 'pin') void this.#pins.run();
+    if (event.ev === 'skipped' || (event.ev === 'changed' && event.what === 'pin')) void this.#pins.run();
     // The list of pins shows no reactions.
     if (event.ev !== 'amended' || 'reactions' in event) return;
     if (this.#store.state.details.pins.some(({ sequence }) => sequence === event.sequence))

@@ -65,6 +65,7 @@ export class FollowedThreads {
     if (event.ev === 'changed' && event.what === 'thread') void this.reload(event);
     if (event.ev === 'amended' && findFollowed(followedThreads, event.conversation, event.sequence) !== null)
       void this.reload(event);
+    if (event.ev === 'skipped') void this.reloadAll();
     if (event.ev !== 'group') return;
     const isOwnJoin = event.kind === 'joined' && event.user === me;
     const isOfAnother = 'user' in event && event.user !== me;

@@ -11,6 +11,7 @@ const maxChanges = 1_000;
 
 export class LateChanges {
   #pendingRequests = 0;
+  #unknownChanges = 0;
   #amendments: readonly AmendedEntry[] = [];
   #replies: readonly MessageEntry[] = [];
 
@@ -22,10 +23,18 @@ export class LateChanges {
     if (this.#pendingRequests > 0) this.#replies = [...this.#replies.slice(1 - maxChanges), reply];
   }
 
+  /** Changes were skipped, so the pending requests are repeated. */
+  addUnknown(): void {
+    this.#unknownChanges += 1;
+  }
+
   /** Null: the request failed. */
-  async applyTo(request: Promise<Outcome<'history' | 'thread'>>): Promise<readonly MessageEntry[] | null> {
+  async applyTo(
+    request: () => Promise<Outcome<'history' | 'thread'>>,
+  ): Promise<readonly MessageEntry[] | null> {
+    const unknownBefore = this.#unknownChanges;
     this.#pendingRequests += 1;
-    const outcome = await request;
+    const outcome = await request();
     const [amendments, replies] = [this.#amendments, this.#replies];
     this.#pendingRequests -= 1;
     if (this.#pendingRequests === 0) {
@@ -33,6 +42,7 @@ export class LateChanges {
       this.#replies = [];
     }
     if (outcome.kind !== 'receipt') return null;
+    if (this.#unknownChanges !== unknownBefore) return await this.applyTo(request);
     const messages = applyAmendments(outcome.value.messages, amendments);
     return replies
       .filter(({ conversation }) => conversation === messages[0]?.conversation)

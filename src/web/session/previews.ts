@@ -8,8 +8,8 @@ import type { Store } from './store.ts';
 
 /** Conversations whose last message is loaded for the list. */
 const maxPreviews = 40;
-/** Unread messages of each of them that are searched for mentions. */
-const maxPreviewMessages = 50;
+/** Unread messages of each of them that are loaded. The node searches further ones for mentions, but does not count those marked as unread. */
+const maxPreviewMessages = { unread: 10, marked: 50 };
 
 /** `loadNewest` resolves with null if it fails. */
 export async function loadPreviews(
@@ -19,9 +19,10 @@ export async function loadPreviews(
   const lacksPreview = ({ id, window, lastSequence }: Conversation): boolean =>
     window.messages.length === 0 ? lastSequence > 0 : window.hasNewer && id !== store.state.openId;
   const load = async (conversation: Conversation): Promise<void> => {
-    const { id, lastSequence } = conversation;
+    const { id, lastSequence, preferences } = conversation;
     const unread = lastSequence + 1 - (firstUnreadOf(conversation) ?? lastSequence);
-    const limit = Math.min(maxPreviewMessages, Math.max(1, unread));
+    const most = maxPreviewMessages[preferences.unreadFrom > 0 ? 'marked' : 'unread'];
+    const limit = Math.min(most, Math.max(1, unread));
     const messages = await loadNewest(conversation, limit);
     if (messages === null) return;
     store.update((state) =>

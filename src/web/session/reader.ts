@@ -297,6 +297,13 @@ export class Reader {
         if (event.kind === 'joined' && event.user === this.#state.me)
           this.#discardMessages(event.conversation);
         return;
+      case 'skipped':
+        this.#lateChanges.addUnknown();
+        if (event.conversation !== this.#state.openId) return;
+        // Loads nothing more until `SkippedMessages` opens it again.
+        this.#view += 1;
+        this.#setLoading('newer', true);
+        return;
       case 'missed':
       case 'presence':
       case 'typing':
@@ -354,7 +361,7 @@ export class Reader {
     conversation: Conversation,
     range: { readonly limit: number; readonly before?: number; readonly after?: number },
   ): Promise<readonly MessageEntry[] | null> {
-    return this.#lateChanges.applyTo(this.#options.client.history(addressOrId(conversation), range));
+    return this.#lateChanges.applyTo(() => this.#options.client.history(addressOrId(conversation), range));
   }
 
   #setLoading(which: 'older' | 'newer', isLoading: boolean): void {

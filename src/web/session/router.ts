@@ -38,6 +38,12 @@ export class Router {
     await groups.listAll();
   }
 
+  /** Scrolls again to the message that the URL names. */
+  async showAgain(): Promise<void> {
+    if (this.#route?.kind === 'conversation' && this.#route.sequence !== undefined)
+      await this.show(this.#route);
+  }
+
   async #showConversation(route: ConversationRoute): Promise<void> {
     const { store, reader, threads, organizer } = this.#options;
     const { address, thread = null, sequence } = route;

@@ -38,8 +38,7 @@ export class ThreadReader {
     this.#followed = new FollowedThreads(client, store);
     client.onEvent((event) => this.#received(event));
     // Left open by the page's previous session, so it may lack replies and amendments.
-    this.#change((thread) => ({ ...thread, messages: [], state: 'loading' }));
-    void this.#loadOpen();
+    this.#reloadOpen();
   }
 
   list(): Promise<void> {
@@ -63,11 +62,19 @@ export class ThreadReader {
     await this.#loadOpen();
   }
 
+  #reloadOpen(): void {
+    this.#view += 1;
+    this.#change((thread) => ({ ...thread, messages: [], state: 'loading' }));
+    void this.#loadOpen();
+  }
+
   async #loadOpen(): Promise<void> {
     const open = this.#store.state.thread;
     if (open === null) return;
     const view = this.#view;
-    const loaded = await this.#lateChanges.applyTo(this.#loadThread(open.conversation, open.root, view));
+    const loaded = await this.#lateChanges.applyTo(() =>
+      this.#loadThread(open.conversation, open.root, view),
+    );
     if (view !== this.#view) return;
     this.#change((thread) => ({
       ...thread,
@@ -149,6 +156,8 @@ export class ThreadReader {
   }
 
   #received(event: ClientEvent): void {
+    if (event.ev === 'skipped' && event.conversation === this.#store.state.thread?.conversation)
+      this.#reloadOpen();
     if (event.ev !== 'amended') return;
     this.#lateChanges.addAmendment(event);
     this.#change((thread) => ({ ...thread, messages: applyAmendments(thread.messages, [event]) }));

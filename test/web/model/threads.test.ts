@@ -47,10 +47,21 @@ t.test('threads: an older response undoes neither an edit nor a reply', async (t
   const edited = { ...reply(2), revision: 1 };
   t.same(mergeMessages([edited, reply(5)], [message(), reply(2)]), [message(), edited, reply(5)]);
   const changes = new LateChanges();
-  const loading = changes.applyTo(
+  const loading = changes.applyTo(() =>
     Promise.resolve({ kind: 'receipt', value: { op: 'history', messages: [message()] } }),
   );
   changes.addReply(reply(2));
   changes.addReply({ ...reply(3), conversation: 'g:9' });
   t.equal((await loading)?.[0]?.replies?.count, 1);
+});
+
+t.test('threads: a request is repeated if changes were skipped meanwhile', async (t) => {
+  const changes = new LateChanges();
+  const versions = [message({ text: 'old' }), message({ text: 'new' })];
+  const loading = changes.applyTo(async () => ({
+    kind: 'receipt',
+    value: { op: 'history', messages: versions.splice(0, 1) },
+  }));
+  changes.addUnknown();
+  t.equal((await loading)?.[0]?.text, 'new');
 });

@@ -35,6 +35,7 @@ export function MessageColumn({ conversation, thread, children }: Props): JSX.El
   );
   // Only the list says where the unread messages begin.
   const isListLoaded = useSelect((state) => state.isListLoaded);
+  const reopenings = useSelect((state) => state.reopenings);
   const pins = useSelect((state) => state.details.pins);
   const [newestRequests, setNewestRequests] = useState(0);
   const [isDropping, setDropping] = useState(false);
@@ -66,7 +67,7 @@ export function MessageColumn({ conversation, thread, children }: Props): JSX.El
     >
       {children}
       <Feed
-        key={`${name} ${isListLoaded}`}
+        key={`${name} ${isListLoaded} ${reopenings}`}
         context={context}
         conversation={conversation}
         thread={thread}
