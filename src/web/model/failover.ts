@@ -13,6 +13,8 @@ export type FailoverStatus =
       readonly kind: 'recovered';
       /** The node that failed; null if only the leader changed. */
       readonly node: number | null;
+      /** That node answers again, so perhaps only the page's own network failed. */
+      readonly isNodeUp: boolean;
       readonly leader: number;
       readonly retried: number;
       /** Messages that may be lost; null until all requests are answered. */
@@ -131,7 +133,16 @@ export class FailoverMonitor {
     }
     this.#outage = null;
     const outageMs = this.#nowMs() - sinceMs;
-    this.#set({ kind: 'recovered', node, leader: this.#leader, retried, unknownOutcomes: null, outageMs });
+    const isNodeUp = node === this.#node || node === this.#leader;
+    this.#set({
+      kind: 'recovered',
+      node,
+      isNodeUp,
+      leader: this.#leader,
+      retried,
+      unknownOutcomes: null,
+      outageMs,
+    });
   }
 
   #set(status: FailoverStatus | null): void {

@@ -14,11 +14,12 @@ export const de: Catalogue = {
     connecting: (node) =>
       node === null
         ? 'Verbindung wird hergestellt …'
-        : `Knoten ${node} ist ausgefallen. Verbindung zu einem anderen wird hergestellt …`,
+        : `Die Verbindung zu Knoten ${node} ist abgebrochen. Eine neue wird hergestellt …`,
     unreachable:
       'Keine Mehrheit der Knoten ist erreichbar. Deine Nachrichten werden behalten und später gesendet.',
     electing: 'Ein neuer Leader wird gewählt …',
     nodeDown: (node) => `Knoten ${node} ist ausgefallen`,
+    reconnected: 'Wieder verbunden',
     leaderChanged: 'Der Leader hat gewechselt',
     leader: (node) => `Knoten ${node} ist Leader`,
     retried: (count) => (count === 1 ? '1 Anfrage wiederholt' : `${count} Anfragen wiederholt`),

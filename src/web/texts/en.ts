@@ -13,10 +13,11 @@ export const en = {
   ...messagesTexts,
   failover: {
     connecting: (node: number | null) =>
-      node === null ? 'Connecting…' : `Node ${node} went down. Connecting to another node…`,
+      node === null ? 'Connecting…' : `Lost the connection to node ${node}. Reconnecting…`,
     unreachable: 'No majority of nodes is reachable. Your messages are kept and sent later.',
     electing: 'Electing a new leader…',
     nodeDown: (node: number) => `Node ${node} went down`,
+    reconnected: 'Reconnected',
     leaderChanged: 'Leader changed',
     leader: (node: number) => `node ${node} is the leader`,
     retried: (count: number) => (count === 1 ? '1 request retried' : `${count} requests retried`),

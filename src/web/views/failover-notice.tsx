@@ -25,11 +25,9 @@ function failoverText(status: FailoverStatus, { texts, formats }: ViewContext): 
     case 'session-lost':
       return failover.sessionLost;
     case 'recovered': {
-      const { node, leader, retried, unknownOutcomes, outageMs } = status;
-      const parts = [
-        node === null ? failover.leaderChanged : failover.nodeDown(node),
-        failover.leader(leader),
-      ];
+      const { node, isNodeUp, leader, retried, unknownOutcomes, outageMs } = status;
+      const fault = node === null ? failover.leaderChanged : failover.nodeDown(node);
+      const parts = [isNodeUp ? failover.reconnected : fault, failover.leader(leader)];
       if (retried > 0) parts.push(failover.retried(retried));
       if (unknownOutcomes === 0) parts.push(failover.nothingLost);
       else if (unknownOutcomes !== null) parts.push(failover.unknownOutcomes(unknownOutcomes));

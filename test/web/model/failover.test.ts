@@ -24,7 +24,15 @@ t.test(
     t.same(last(), { kind: 'electing', sinceMs: 1_000 });
     world.nowMs = 1_096;
     monitor.update({ kind: 'leader', leader: 3 });
-    const line = { kind: 'recovered', node: 2, leader: 3, retried: 3, unknownOutcomes: null, outageMs: 96 };
+    const line = {
+      kind: 'recovered',
+      node: 2,
+      isNodeUp: false,
+      leader: 3,
+      retried: 3,
+      unknownOutcomes: null,
+      outageMs: 96,
+    };
     t.same(last(), line);
     monitor.settled();
     t.same(last(), { ...line, unknownOutcomes: 0 });
@@ -88,4 +96,13 @@ t.test('failover status: the outage lasts until a node answers', async (t) => {
   world.nowMs = 21_000;
   monitor.update({ kind: 'connected', node: 2, leader: 2, planned: false });
   t.match(last(), { outageMs: 20_000 });
+});
+
+t.test('failover status: does not blame a node that still serves the page or leads', async (t) => {
+  for (const node of [1, 2]) {
+    const { monitor, last } = watched();
+    monitor.update({ kind: 'down', node: 2, reason: '' });
+    monitor.update({ kind: 'connected', node, leader: 2, planned: false });
+    t.match(last(), { kind: 'recovered', isNodeUp: true });
+  }
 });
