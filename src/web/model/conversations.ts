@@ -3,7 +3,6 @@
 import { isGroupAddress } from '../../base/addresses.ts';
 import type { ConversationEntry, MessageEntry } from '../../protocol/requests.ts';
 import { deletedAccountName } from '../../protocol/requests.ts';
-import { mentionsUser } from './message-text.ts';
 import { appendReceived, emptyWindow, type MessageWindow, newestWindow } from './message-window.ts';
 import { countReply } from './threads.ts';
 
@@ -286,16 +285,9 @@ export function applyReadMark(conversation: Conversation, sequence: number): Con
   return { ...conversation, read, unread, isMentioned: conversation.isMentioned && unread > 0 };
 }
 
-/** `newest`: the last messages, loaded for the list. They show whether the user was mentioned while no page was open. */
-export function applyPreview(conversation: Conversation, newest: MessageWindow, me: string): Conversation {
-  const { lastSequence, unread, read } = conversation;
-  const mentions = ({ sequence, thread, from, text }: MessageEntry): boolean =>
-    sequence > read && thread === undefined && from !== me && mentionsUser(text, me);
-  return {
-    ...conversation,
-    window: markIncomplete(newest, lastSequence),
-    isMentioned: conversation.isMentioned || (unread > 0 && newest.messages.some(mentions)),
-  };
+/** `newest`: the last messages, loaded for the list. */
+export function applyPreview(conversation: Conversation, newest: MessageWindow): Conversation {
+  return { ...conversation, window: markIncomplete(newest, conversation.lastSequence) };
 }
 
 export function withMarker(conversation: Conversation): Conversation {

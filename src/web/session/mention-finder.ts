@@ -1,8 +1,10 @@
-/** Asks the node whether unread messages that the page has not seen mention its user. */
+/** Finds mentions in unread messages that were not delivered to this page. Asks the node, unless they are all loaded. */
 
+import { errorTable } from '../../base/errors.ts';
 import type { Client } from '../../client/client.ts';
 import { type AppState, changeConversation } from '../model/app-state.ts';
-import { type Conversation, firstUnreadOf, sortConversations } from '../model/conversations.ts';
+import { type Conversation, sortConversations } from '../model/conversations.ts';
+import { mentionsUser } from '../model/message-text.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 
@@ -32,30 +34,37 @@ export class MentionFinder {
   async #searchAll(): Promise<void> {
     for (const { id } of sortConversations(this.#store.state.conversations)) {
       const current = this.#store.state.conversations.get(id);
-      if (current === undefined || this.#asked.has(id) || !mayHideMention(current)) continue;
-      this.#asked.add(id);
-      if (await this.#searchIn(id)) continue;
-      this.#asked.delete(id);
-      return;
+      if (current === undefined || current.unread === 0 || this.#asked.has(id)) continue;
+      if (hasAllUnread(current)) this.#mark(id, newestLoadedMention(current, this.#store.state.me));
+      else if (!(await this.#ask(id))) return;
     }
   }
 
-  /** False if the request failed. */
-  async #searchIn(conversation: string): Promise<boolean> {
+  /** False if the request failed for a temporary reason. */
+  async #ask(conversation: string): Promise<boolean> {
+    this.#asked.add(conversation);
     const outcome = await this.#client.ask({ op: 'unread-mention', conversation });
-    if (outcome.kind !== 'receipt') return outcome.kind === 'rejection' && outcome.code === 'UNKNOWN_GROUP';
+    if (outcome.kind === 'receipt') this.#mark(conversation, outcome.value.sequence);
+    else this.#asked.delete(conversation);
+    return outcome.kind !== 'rejection' || !errorTable[outcome.code]?.retry;
+  }
+
+  #mark(id: string, sequence: number | null): void {
+    if (sequence === null) return;
     const mark = (known: Conversation): Conversation =>
-      (outcome.value.sequence ?? 0) >= (firstUnreadOf(known) ?? Number.POSITIVE_INFINITY)
+      known.unread > 0 && sequence > known.read && sequence >= known.firstUnread
         ? { ...known, isMentioned: true }
         : known;
-    this.#store.update((state) => changeConversation(state, conversation, mark));
-    return true;
+    this.#store.update((state) => changeConversation(state, id, mark));
   }
 }
 
-function mayHideMention({ unread, firstUnread, isMentioned, window }: Conversation): boolean {
+function hasAllUnread({ firstUnread, window }: Conversation): boolean {
   const [oldest] = window.messages;
-  return (
-    unread > 0 && !isMentioned && (oldest === undefined || oldest.sequence > firstUnread || window.hasNewer)
-  );
+  return oldest !== undefined && oldest.sequence <= firstUnread && !window.hasNewer;
+}
+
+function newestLoadedMention({ read, window }: Conversation, me: string): number | null {
+  const unread = window.messages.filter(({ sequence, thread }) => sequence > read && thread === undefined);
+  return unread.findLast(({ text }) => mentionsUser(text, me))?.sequence ?? null;
 }

@@ -27,7 +27,7 @@ export async function loadPreviews(
     if (messages === null) return;
     store.update((state) =>
       changeConversation(state, id, (known) =>
-        lacksPreview(known) ? applyPreview(known, newestWindow(messages, limit), state.me) : known,
+        lacksPreview(known) ? applyPreview(known, newestWindow(messages, limit)) : known,
       ),
     );
   };

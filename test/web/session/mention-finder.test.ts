@@ -1,9 +1,15 @@
 import t from 'tap';
-import { type AppState, defaultSettings, initialState } from '../../../src/web/model/app-state.ts';
-import { mergeList } from '../../../src/web/model/conversations.ts';
+import {
+  type AppState,
+  changeConversation,
+  defaultSettings,
+  initialState,
+} from '../../../src/web/model/app-state.ts';
+import { applyPreview, mergeList } from '../../../src/web/model/conversations.ts';
+import { newestWindow } from '../../../src/web/model/message-window.ts';
 import { MentionFinder } from '../../../src/web/session/mention-finder.ts';
 import { Store } from '../../../src/web/session/store.ts';
-import { entry } from '../model/samples.ts';
+import { entry, message } from '../model/samples.ts';
 
 t.test(
   'mention finder: it asks once about each unread conversation, and again after a failure or skip',
@@ -33,3 +39,18 @@ t.test(
     t.strictSame(marked(), ['g:0', 'g:1']);
   },
 );
+
+t.test('mention finder: loaded messages need no request', async (t) => {
+  for (const mention of [1, 2]) {
+    const conversations = mergeList(new Map(), [entry({ read: 1 })]);
+    const store = new Store<AppState>({ ...initialState(defaultSettings), conversations, me: 'ann' });
+    const messages = [1, 2, 3].map((sequence) =>
+      message({ sequence, text: sequence === mention ? '@ann' : 'x' }),
+    );
+    store.update((state) =>
+      changeConversation(state, 'd:1:2', (known) => applyPreview(known, newestWindow(messages, 3))),
+    );
+    await new MentionFinder({ ask: () => Promise.reject(new Error('a request')) }, store).search();
+    t.equal(store.state.conversations.get('d:1:2')?.isMentioned, mention === 2);
+  }
+});
