@@ -79,7 +79,7 @@ async function countDirect({ client, store }: App, known: readonly Conversation[
 
 async function* compareMessages(
   { client, store }: App,
-  { id, window }: Conversation,
+  { id, window, read, isMentioned }: Conversation,
 ): AsyncGenerator<Comparison> {
   const { messages } = await answerTo(client.history(id, { limit: 10_000 }));
   const isOpen = id === store.state.openId;
@@ -87,9 +87,12 @@ async function* compareMessages(
   const isWhole = isOpen || (window.messages.length > 0 && !window.hasNewer);
   const stored = messages.slice(from, isWhole ? undefined : from + window.messages.length);
   yield [id, window.messages.map(formOf), stored.map(formOf)];
+  const mentions = ({ thread, text }: MessageEntry): boolean => thread === undefined && text.endsWith('@all');
+  // The page may keep the mark of a mention that was edited or deleted.
+  if (messages.slice(read).some(mentions)) yield [`the mark for mentions in ${id}`, [isMentioned], [true]];
   const own = messages
     .filter(({ from }) => from === store.state.me)
-    .map(({ text }) => Number(text))
+    .map(({ text }) => Number.parseInt(text, 10))
     .filter(Number.isInteger);
   yield [`the order of its messages in ${id}`, own, [...new Set(own)].sort((a, b) => a - b)];
 }

@@ -19,6 +19,7 @@ export const pageSteps = {
   rename: 1,
   'lose-session': 1,
   reload: 1,
+  'go-offline': 1,
 } as const;
 
 export type PageStep = keyof typeof pageSteps;

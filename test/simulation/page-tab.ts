@@ -1,4 +1,4 @@
-/** A browser's tab that runs the chat page's own code without its views. It can be reloaded, and lose its session. */
+/** A browser's tab that runs the chat page's own code without its views. It can be reloaded, and lose its session or its network. */
 import { Client } from '../../src/client/client.ts';
 import type { Dialer, SocketListener } from '../../src/client/ports.ts';
 import type { ClientOptions } from '../../src/client/types.ts';
@@ -12,6 +12,7 @@ import { digest } from './actor.ts';
 const PASSWORD = 'secret';
 /** The longest time without a session, in which a page misses events. */
 const RENEWAL_MS = 4_000;
+const OFFLINE_MS = 12_000;
 
 type TabOptions = Pick<ClientOptions, 'clock' | 'random' | 'dialer' | 'secrets'> &
   Pick<SessionPorts, 'nodes'>;
@@ -24,6 +25,7 @@ export class PageTab {
   /** A page does not renew a session that it has only just resumed. */
   #mayLoseSession = true;
   #isRenewing = false;
+  #offlineUntilMs = 0;
 
   constructor(user: string, options: TabOptions) {
     const browser = headlessPorts({ kind: 'unreachable' });
@@ -56,11 +58,20 @@ export class PageTab {
     this.#connection?.received(JSON.stringify({ ev: 'closing', code: 'SESSION_ENDED', text: '' }));
   }
 
+  /** A connection that receives anything meanwhile stays silent for good. */
+  goOffline(): void {
+    const { clock, random } = this.#ports;
+    this.#offlineUntilMs = clock.monotonicMs() + random.below(OFFLINE_MS);
+  }
+
   #observing(dialer: Dialer): Dialer {
     return {
       ...dialer,
       dial: (address, listener, reachMs) => {
+        let isBroken = false;
         const received = (text: string): void => {
+          isBroken ||= this.#ports.clock.monotonicMs() < this.#offlineUntilMs;
+          if (isBroken) return;
           if (text.includes('"ev":"welcome"')) this.#connection = listener;
           listener.received(text);
         };

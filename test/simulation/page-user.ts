@@ -51,7 +51,8 @@ export class PageUser {
   }
 
   #write(destination: Destination): void {
-    const isAccepted = this.app.sendText(destination, `${++this.#written}`);
+    const mention = ++this.#written % 5 === 0 ? ' @all' : '';
+    const isAccepted = this.app.sendText(destination, `${this.#written}${mention}`);
     if (isAccepted && !destination.to.startsWith('#')) this.directMessages++;
   }
 
@@ -81,6 +82,7 @@ export class PageUser {
       rename: () => chat.groups.change({ op: 'rename-group', group, name: room }),
       'lose-session': () => this.#tab.loseSession(),
       reload: () => this.#tab.reload(),
+      'go-offline': () => this.#tab.goOffline(),
     };
   }
 }
