@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import t, { type Test } from 'tap';
 import { type Client, connect } from '../../src/client/index.ts';
+import { skipOption } from '../../src/protocol/native.ts';
 import { runAdmin } from '../cluster/support/admin.ts';
 import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { IrcClient } from '../gateway/irc/support/irc-client.ts';
@@ -89,9 +90,14 @@ for (const [format, commit] of Object.entries(releases)) {
       cluster.run(id);
     }
     await cluster.allReady();
-    const ann = connect({ nodes: cluster.httpAddresses });
+    const ann = connect({ nodes: cluster.httpAddresses, name: `page${skipOption}` });
     await ann.register('ann', 'pw');
     await ann.login('ann', 'pw');
+    t.match(
+      await ann.ask({ op: 'unread-mention', conversation: 'g:1' }),
+      { code: 'BAD_REQUEST' },
+      'a newer read',
+    );
     const state = { updating: true };
     const sent: string[] = [];
     const writing = (async () => {
