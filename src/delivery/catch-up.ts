@@ -21,7 +21,7 @@ import type { SharedReads, SharedStream } from './shared-reads.ts';
 /** Records held at once over all streams; at least one for each. */
 const heldRecords = 512;
 const pageRecordsMax = 64;
-/** Groups with more than `each` missed messages are skipped if they have more than `together`. Fewer cost less than the client's reloads. */
+/** Groups with more than `each` missed messages are skipped if their sum is above `together`. Delivering fewer is cheaper than reloading. */
 export const maxUnskipped = { each: 100, together: 1_000 };
 
 export type SkipListener = (conversation: ConversationId) => void;

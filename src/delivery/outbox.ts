@@ -299,13 +299,8 @@ export class Outbox implements Subscriber {
       // A login reads all messages in their current form, so it needs no earlier amendments.
       const behind = from.kind === 'after' ? from.index : told;
       const amendedAfter = this.#sink.amended === undefined ? null : behind;
-      for await (const push of readMissed(
-        ports,
-        this.account,
-        from,
-        amendedAfter,
-        from === start ? onSkipped : undefined,
-      )) {
+      const onSkippedNow = from === start ? onSkipped : undefined;
+      for await (const push of readMissed(ports, this.account, from, amendedAfter, onSkippedNow)) {
         if (this.#window >= limits.outboxBytes) await this.#waitForWindow();
         if (!this.#isPushing) return;
         this.#deliverWaiting(push);

@@ -8,7 +8,7 @@ import type { Store } from './store.ts';
 
 /** Conversations whose last message is loaded for the list. */
 const maxPreviews = 40;
-/** Unread messages of each of them that are loaded. The node searches further ones for mentions, but does not count those marked as unread. */
+/** Unread messages to load of each. Only the page counts messages that the user marked as unread, so it loads more of those. */
 const maxPreviewMessages = { unread: 10, marked: 50 };
 
 /** `loadNewest` resolves with null if it fails. */
