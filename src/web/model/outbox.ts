@@ -2,7 +2,9 @@
  * Messages that the cluster has not confirmed. They survive a lost connection and a reload: a message that was sent keeps its request
  * number and is repeated under it, so it is stored once.
  */
+
 import type { ErrorCode } from '../../base/errors.ts';
+import type { Conversations } from './conversations.ts';
 
 export type OutboxBody =
   | {
@@ -118,6 +120,15 @@ export function applyReceipt(
 ): Outbox {
   if (isShown) return removeEntry(outbox, key);
   return updateEntry(outbox, key, { claimed: null, state: { kind: 'committed', ...position } });
+}
+
+/** Removes committed messages that their conversation already counts. They may have been delivered to an earlier page. */
+export function withoutListed(outbox: Outbox, conversations: Conversations): Outbox {
+  return outbox.filter(
+    ({ state }) =>
+      state.kind !== 'committed' ||
+      state.sequence > (conversations.get(state.conversation)?.lastSequence ?? 0),
+  );
 }
 
 function isAt(state: OutboxState, { conversation, sequence }: OwnMessage): boolean {

@@ -35,7 +35,7 @@ import {
   trimWindow,
   windowAround,
 } from '../model/message-window.ts';
-import { applyOwnMessage, removeEntry } from '../model/outbox.ts';
+import { applyOwnMessage, removeEntry, withoutListed } from '../model/outbox.ts';
 import { removeTyping } from '../model/presence.ts';
 import { LateChanges } from './late-changes.ts';
 import type { Attention } from './ports.ts';
@@ -48,6 +48,7 @@ const messagesPerPage = 100;
 const messagesAround = 40;
 /** Messages that stay loaded when a conversation is closed. */
 const maxClosedMessages = 200;
+const membershipChanges: ReadonlySet<string> = new Set(['joined', 'left', 'removed']);
 
 export interface NewMessage {
   readonly message: MessageEntry;
@@ -117,7 +118,8 @@ export class Reader {
     this.#isFirstList = false;
     const after = mergeList(before, conversations);
     for (const [old, name] of findRenamedGroups(before, after)) this.#options.onRenamed(old, name);
-    const outbox = committed.reduce((rest, { key }) => removeEntry(rest, key), this.#state.outbox);
+    const unlisted = withoutListed(this.#state.outbox, after);
+    const outbox = committed.reduce((rest, { key }) => removeEntry(rest, key), unlisted);
     this.#update((state) => ({ ...state, conversations: after, outbox, isListLoaded: true }));
     this.#updateOpenId();
     // The conversation was opened before the list was loaded.
@@ -294,7 +296,7 @@ export class Reader {
           this.#updateConversation(event.conversation, (known) => applyReadMark(known, event.sequence));
         return;
       case 'group':
-        if (event.kind === 'joined' && event.user === this.#state.me)
+        if (membershipChanges.has(event.kind) && 'user' in event && event.user === this.#state.me)
           this.#discardMessages(event.conversation);
         return;
       case 'skipped':

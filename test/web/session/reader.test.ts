@@ -235,8 +235,36 @@ t.test(
     });
     await chat.reader.list();
     t.same(chat.store.state.outbox, [waiting]);
+
+    chat.conversations = [team];
+    const listing = chat.reader.list();
+    const confirmed = [3, 4].map(
+      (sequence) =>
+        ({
+          ...sent,
+          key: `${sequence}`,
+          state: { kind: 'committed', conversation: 'g:1', sequence },
+        }) as const,
+    );
+    chat.store.set({ outbox: confirmed });
+    await listing;
+    t.same(
+      chat.store.state.outbox,
+      confirmed.slice(1),
+      'also if it is confirmed meanwhile, and the list has it',
+    );
   },
 );
+
+t.test('reader: leaving a group discards its messages, since the page may miss the next join', async (t) => {
+  for (const kind of ['left', 'removed'] as const) {
+    const chat = new ChatSession();
+    chat.deliver?.(message({ conversation: 'g:1', to: '#team' }));
+    t.equal(chat.texts('g:1').length, 1);
+    chat.tell({ ev: 'group', kind, conversation: 'g:1', group: 'team', user: 'ann' });
+    t.same(chat.texts('g:1'), [], kind);
+  }
+});
 
 t.test('reader: the first list of a session repeats the read marks that the cluster lacks', async (t) => {
   const [previous, chat] = [new ChatSession(), new ChatSession()];
