@@ -28,6 +28,7 @@ export class DetailsLoader {
   readonly #commands = this.#reloaderOf((open) => this.#askCommands(open));
   readonly stop: () => void;
   #openId: string | null = null;
+  #openName: string | undefined;
   /** The conversation whose members are all wanted. */
   #listedId: string | null = null;
 
@@ -35,7 +36,14 @@ export class DetailsLoader {
     this.#client = client;
     this.#store = store;
     this.stop = store.subscribe(() => {
-      if (store.state.openId === this.#openId) return;
+      const name = selectOpen(store.state)?.name;
+      const isRenamed = name !== this.#openName;
+      this.#openName = name;
+      if (store.state.openId === this.#openId) {
+        // Members are requested by the group's name, which may have changed while the page was offline.
+        if (isRenamed) void this.#members.run();
+        return;
+      }
       this.#openId = store.state.openId;
       if (this.#listedId !== this.#openId) this.#listedId = null;
       store.set({ details: noDetails });

@@ -62,6 +62,7 @@ t.test('details: an event loads only what it changes', async (t) => {
     [{ ev: 'changed', what: 'group', field: 'moderators' }, 'members'],
     [{ ev: 'changed', what: 'group', field: 'topic' }, ''],
     [{ ev: 'changed', what: 'pin' }, 'pins'],
+    [{ ev: 'skipped' }, 'pins'],
     [{ ev: 'amended', sequence: 3, text: 'new' }, 'pins'],
     [{ ev: 'amended', sequence: 3, reactions: [] }, ''],
     [{ ev: 'amended', sequence: 4, deleted: true }, ''],
@@ -93,3 +94,10 @@ for (const unknownKey of ['limit', 'user']) {
     t.same(shown(), [5_000, 5_000, true]);
   });
 }
+
+t.test('details: the members are loaded again when the list brings a new name', async (t) => {
+  const { store, requests } = await openGroup(2);
+  await requests();
+  store.set({ conversations: new Map([['g:1', newConversation('#crew', 'g:1')]]) });
+  t.equal(await requests(), 'first');
+});
