@@ -9,7 +9,7 @@ import type { ChangeRequest, ReadRequest } from './operations.ts';
 import type { AmendedEntry, MessageEntry, PersonEntry, Success, UserEntry } from './requests.ts';
 
 export const nativeVersion = 1;
-/** Ends `Hello.client` if the client accepts the event `skipped`. It is not a key, because earlier nodes refuse unknown keys. */
+/** Suffix of `Hello.client` that allows the event `skipped`. It is not a key, because earlier nodes refuse unknown keys. */
 export const skipOption = ' +skip';
 
 /** First frame of a connection. The client made session and secret itself (32 and 64 hex digits of a CSPRNG). */

@@ -1,6 +1,6 @@
 /**
- * Finds the newest unread mention in a conversation. Each message is searched once for all members, so an edit or deletion after that does
- * not change the result.
+ * Finds the newest unread mention in a conversation. A group's messages are searched once for all members, so a later edit or deletion
+ * does not change the result.
  */
 import { limits } from '../../base/limits.ts';
 import type { TurnBudget } from '../../base/turn-budget.ts';
@@ -9,7 +9,7 @@ import type { ChatView, ConversationView } from '../../chat/vocabulary/view.ts';
 import { type HistoryReader, pageRecords } from '../reads/history.ts';
 import { mayMention, mentionsIn } from './mentions.ts';
 
-/** Above it, the index begins anew. */
+/** The index is cleared when it exceeds either limit. */
 const maxIndexed = { conversations: 10_000, mentions: 100_000 };
 
 /** The messages from `first` to `last` have been searched. */
@@ -17,7 +17,7 @@ interface Searched {
   readonly id: ConversationId;
   first: number;
   last: number;
-  /** Sequence of the newest mention of each. */
+  /** Sequence of the newest mention of each account, and of `@all`. */
   readonly newest: Map<AccountId | 'all', number>;
   /** Resolves when the queued searches have ended. */
   idle: Promise<void>;
@@ -40,12 +40,12 @@ export class MentionIndex {
     this.#budget = budget;
   }
 
-  /** Its sequence, if it is among the last `limits.historyMessages`. Replies do not count, since they are unread in their thread. */
+  /** Returns the mention's sequence, or null. Covers the last `limits.historyMessages` messages, without replies in threads. */
   async newestUnread(account: AccountId, conversation: ConversationView): Promise<number | null> {
     const { id, kind, firstSequence, lastSequence: last } = conversation;
     const first = Math.max(firstSequence, conversation.read(account) + 1, last + 1 - limits.historyMessages);
     if (first > last) return null;
-    // An import can begin a direct conversation anew under its id.
+    // Direct conversations are not cached: an import can reuse their id for other messages.
     const searched = kind === 'direct' ? unsearched(id) : this.#entryOf(id);
     const search = searched.idle.then(() => this.#extend(searched, first, last));
     searched.idle = search.catch(() => undefined);
@@ -65,7 +65,7 @@ export class MentionIndex {
   }
 
   async #extend(searched: Searched, first: number, last: number): Promise<void> {
-    // Filling a gap keeps the earlier work, unless there is none or it is too old to be asked for.
+    // Start a new range if there is none, or if it lies before all messages that a request can cover.
     if (searched.last === 0 || searched.last < last - limits.historyMessages) {
       searched.first = first;
       searched.last = first - 1;

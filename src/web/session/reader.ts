@@ -302,7 +302,7 @@ export class Reader {
       case 'skipped':
         this.#lateChanges.addUnknown();
         if (event.conversation !== this.#state.openId) return;
-        // Loads nothing more until `SkippedMessages` opens it again.
+        // Blocks `loadNewer` until `SkippedMessages` reopens the conversation.
         this.#view += 1;
         this.#setLoading('newer', true);
         return;
