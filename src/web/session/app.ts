@@ -65,7 +65,7 @@ export class App {
   }
 
   async #start(): Promise<void> {
-    const logout = this.#ports.browser.get(logoutKey) === null ? null : this.#endLogin();
+    const logout = this.#finishLogout();
     const stored = readSession(this.#ports.tab);
     // A duplicated tab must not share the session of the original.
     if (stored !== null && (await this.#ports.claim(stored.id))) {
@@ -84,6 +84,7 @@ export class App {
 
   async login(user: string, password: string): Promise<Reply> {
     this.#loginAttempts += 1;
+    await this.#finishLogout();
     const result = await this.#ports.browserLogin.logIn(user, password);
     // The node is down, or the browser blocks cookies.
     if (result.kind === 'unreachable' || result.kind === 'logged-out') {
@@ -122,7 +123,9 @@ export class App {
     // Ending the browser's login ends this session too; do not report it as lost.
     this.#isLoggingOut = true;
     await chat.notifier.endPush();
-    if ((await this.#endLogin()) !== 'ended') await chat.client.logout();
+    await this.#endLogin();
+    // This tab may have logged in without the cookie.
+    if (chat.client.user !== null) await chat.client.logout();
     chat.sender.clearStorage();
     chat.close();
     this.#showLogin(null);
@@ -230,6 +233,11 @@ export class App {
     const outcome = await this.#ports.browserLogin.logOut();
     this.#ports.browser.set(logoutKey, outcome === 'unreachable' ? 'yes' : null);
     return outcome;
+  }
+
+  /** Null if no logout is pending. */
+  #finishLogout(): ReturnType<BrowserLogin['logOut']> | null {
+    return this.#ports.browser.get(logoutKey) === null ? null : this.#endLogin();
   }
 
   /** Logs in this tab only, on any node: the page's own node, which would set the cookie, is unreachable. */

@@ -32,6 +32,7 @@ class Browser {
   readonly claims: string[] = [];
   /** Result of logging the browser out. */
   logoutResult: Awaited<ReturnType<BrowserLogin['logOut']>> = 'logged-out';
+  readonly logouts: string[] = [];
   #sockets: Socket[] = [];
   /** Counts page loads; an unloaded page cannot open connections. */
   #page = 0;
@@ -102,7 +103,10 @@ class Browser {
       register: answer,
       logIn: answer,
       resume: answer,
-      logOut: async () => this.logoutResult,
+      logOut: async () => {
+        this.logouts.push(this.logoutResult);
+        return this.logoutResult;
+      },
       providers: async () => [],
     };
   }
@@ -282,6 +286,28 @@ t.test('app: a tab also claims the session that replaces an ended one', async (t
   void app.client.send('bob', 'finds the session gone');
   await browser.clock.advance(1_000);
   t.same(browser.claims, [first, derived.id]);
+});
+
+t.test('app: logout also ends a session that is not derived from the cookie', async (t) => {
+  const browser = new Browser();
+  const app = await browser.loggedIn();
+  const { id } = app.client.session;
+  browser.logoutResult = 'ended';
+  void app.logout();
+  await browser.clock.advance(1_000);
+  t.equal(browser.cluster.sessions.get(id)?.ended, true);
+});
+
+t.test('app: a login completes a pending logout', async (t) => {
+  const browser = new Browser();
+  const app = await browser.loggedIn();
+  browser.logoutResult = 'unreachable';
+  void app.logout();
+  await browser.clock.advance(1_000);
+  browser.logoutResult = 'ended';
+  browser.offerSession();
+  await app.login('ann', 'pw');
+  t.same(browser.logouts, ['unreachable', 'ended']);
 });
 
 t.test('app: logout removes all data except the settings from the browser', async (t) => {
@@ -505,6 +531,7 @@ for (const [what, meanwhile, me] of [
     await browser.clock.advance(60_000);
     t.equal(app.store.state.phase, 'login');
     void meanwhile(app, browser);
+    await browser.clock.advance(0);
     browser.offerSession();
     await browser.clock.advance(11_000);
     t.match(app.store.state, me === null ? { phase: 'login' } : { phase: 'chat', me });
