@@ -6,8 +6,9 @@ import { limits } from '../../base/limits.ts';
 import type { TurnBudget } from '../../base/turn-budget.ts';
 import type { AccountId, ConversationId } from '../../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView } from '../../chat/vocabulary/view.ts';
+import { mayMention } from '../../protocol/mentions.ts';
 import { type HistoryReader, pageRecords } from '../reads/history.ts';
-import { mayMention, mentionsIn } from './mentions.ts';
+import { mentionsIn } from './mentions.ts';
 
 /** The index is cleared when it exceeds either limit. */
 const maxIndexed = { conversations: 10_000, mentions: 100_000 };

@@ -1,7 +1,14 @@
 /**
  * Splits text into links, mentions, code and the rest. Each part becomes a text node. Runs in linear time.
  */
-import { mentionPattern, nameLength, normalizeName } from './mentions.ts';
+import {
+  everyone,
+  findMentions,
+  likelyName,
+  mentionSign,
+  mentionWord,
+  normalizeName,
+} from '../../protocol/mentions.ts';
 
 export type TextPart =
   | { readonly kind: 'text'; readonly text: string }
@@ -16,12 +23,10 @@ const pattern = new RegExp(
     /```(?:[^\S\n]*\n)?([\s\S]+?)\n?```/.source,
     /`([^`\n]+)`/.source,
     /(https?:\/\/[^\s<>"'`]+)/.source,
-    mentionPattern,
+    mentionSign + mentionWord,
   ].join('|'),
   'gu',
 );
-/** Mentions everyone in a group. */
-export const everyone = 'all';
 
 /** `me`: the reader, whose name is found even if text follows it without a space. */
 export function parseText(text: string, me = ''): readonly TextPart[] {
@@ -49,9 +54,10 @@ export function codeOf(text: string): TextPart {
   return { kind: 'code', text: visible(text) };
 }
 
-/** `found`: an `@` followed by letters. */
-function mentionOf(found: string, me: string): TextPart {
-  const name = found.slice(1, 1 + nameLength(found.slice(1), [me, everyone]));
+/** `found`: an `@` and the word after it. Null: too short for a name. */
+function mentionOf(found: string, me: string): TextPart | null {
+  const name = likelyName(found.slice(1), [me, everyone]);
+  if (name.length < 2) return null;
   return { kind: 'mention', text: found.charAt(0) + name, name: normalizeName(name) };
 }
 
@@ -84,10 +90,10 @@ function visible(text: string): string {
   });
 }
 
-/** Whether the text mentions the user or everyone, or begins with `name:` or `name,` as is usual in IRC. */
+/** Whether the text mentions the user or everyone. */
 export function mentionsUser(text: string, me: string): boolean {
-  const [, addressed] = /^([\w.-]+)[:,](?:\s|$)/.exec(text) ?? [];
-  if (addressed?.toLowerCase() === normalizeName(me)) return true;
-  const wanted = [normalizeName(me), everyone];
-  return parseText(text, me).some((part) => part.kind === 'mention' && wanted.includes(part.name));
+  const wanted = normalizeName(me);
+  return findMentions(text).some(
+    ({ names, isEveryone }) => isEveryone || names.map(normalizeName).includes(wanted),
+  );
 }

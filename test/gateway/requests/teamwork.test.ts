@@ -131,6 +131,8 @@ t.test('mentions: are whole names outside code and addresses', async (t) => {
   const cases = {
     'hi @Ann.': [short],
     '@ann.lee, @ann': [long, short],
+    '@ann/@ann.lee': [short, long],
+    'https://example.org/?to=@all иван@ann joe_@ann': [],
     'ann: look': [short],
     '交给＠ann处理': [short],
     '@anna x@ann `@ann` https://example.org/@ann': [],

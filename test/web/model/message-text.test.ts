@@ -53,7 +53,10 @@ t.test('text: detects mentions in every script, and does not mistake email addre
     ['김철수', '@김철수님 확인 부탁'],
     ['zoe.mueller', '@zoe.mueller.', '交给@Zoe.Mueller处理', 'zoe.mueller: hi', 'Zoe.Mueller, hi'],
     ['田中', '@田中さん'],
-    ['müller', '@Müller: ja', '@mu\u0308ller'],
+    ['müller', '@Müller: ja', '@mu\u0308ller', 'Müller: ja'],
+    ['anna.öztürk', '@anna.öztürk?'],
+    ['иван.петров', '@Иван.Петров, да'],
+    ['ann', '@bob/@ann', 'https://example.org，@ann看一下'],
     ['अमित', '@अमित जी'],
   ];
   for (const [me, ...texts] of calling)
@@ -76,10 +79,12 @@ t.test('text: detects mentions in every script, and does not mistake email addre
       'says ann: hi',
     ],
     ['анн', '@анна'],
+    ['anna', '@anna.öztürk', '```\n@anna'],
     ['小明', '@小明2号', '@大小明'],
   ];
   for (const [me, ...texts] of silent)
     for (const text of texts) t.notOk(mentionsUser(text, me), `${text}, ${me}`);
+  t.same(told('@anna.öztürk. @... @x'), ['mention:@anna.öztürk', 'text:. @... @x']);
   t.same(told('交给@ann处理'), ['text:交给', 'mention:@ann', 'text:处理']);
   t.same(told('@田中さん、'), ['mention:@田中さん', 'text:、']);
 });

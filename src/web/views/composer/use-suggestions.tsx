@@ -1,11 +1,11 @@
 /** Suggests people while the user types a mention, emoji after a colon, and commands after a slash. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useId, useRef, useState } from 'preact/hooks';
+import { everyone, normalizeName } from '../../../protocol/mentions.ts';
 import { selectOpen } from '../../model/app-state.ts';
 import { matchPeople } from '../../model/directory.ts';
 import { findEmojiName, suggestEmoji } from '../../model/emoji.ts';
-import { findMention, insertMention, normalizeName } from '../../model/mentions.ts';
-import { everyone } from '../../model/message-text.ts';
+import { findMention, insertMention } from '../../model/mentions.ts';
 import { loadEmoji } from '../../platform/emoji-list.ts';
 import type { ViewContext } from '../context.ts';
 import { useViewContext } from '../context.ts';

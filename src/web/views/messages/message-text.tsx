@@ -1,14 +1,13 @@
 /** Renders a message's text. Every part is a text node or an element from here, so HTML is shown as written (SECURITY 24). */
 
 import type { ComponentChildren, JSX } from 'preact';
+import { everyone, normalizeName } from '../../../protocol/mentions.ts';
 import type { MessageEntry } from '../../../protocol/requests.ts';
 import { isOnlyEmoji } from '../../model/emoji.ts';
 import type { ExcerptPart } from '../../model/excerpt.ts';
 import { markHits } from '../../model/excerpt.ts';
 import type { Block, Inline, ListItem } from '../../model/markdown.ts';
 import { parseLine, parseMarkdown } from '../../model/markdown.ts';
-import { normalizeName } from '../../model/mentions.ts';
-import { everyone } from '../../model/message-text.ts';
 import { isOwnLink, useTexts, useViewContext } from '../context.ts';
 import { EmojiText } from '../controls/emoji-text.tsx';
 import { PureComponent } from '../controls/pure-component.ts';
