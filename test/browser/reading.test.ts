@@ -19,6 +19,15 @@ function isInView(page: Page, text: string): Promise<boolean> {
 const inView = (page: Page, text: string) =>
   until(`"${text}" is on the screen`, screenMs, () => isInView(page, text));
 
+/** Playwright keeps every page visible and focused. */
+async function setWindow(page: Page, state: 'hidden' | 'unfocused' | 'focused'): Promise<void> {
+  await page.evaluate(`
+    Object.defineProperty(document, 'hidden', { value: ${state === 'hidden'}, configurable: true });
+    document.hasFocus = () => ${state === 'focused'};
+    document.dispatchEvent(new Event('visibilitychange'));
+  `);
+}
+
 async function type(page: Page, ...lines: readonly string[]): Promise<void> {
   await page.locator('#composer').click();
   for (const [at, line] of lines.entries()) {
@@ -30,7 +39,7 @@ async function type(page: Page, ...lines: readonly string[]): Promise<void> {
 
 await inBrowser({ label: 'reading-pages' }, async (env) => {
   t.test(
-    'page: after a long absence it skips the backlog, and continues at the first unread message',
+    'page: after an absence it continues at the first unread message, and skips a long backlog',
     async (t) => {
       const bob = connect({ nodes: env.cluster.httpAddresses });
       t.teardown(() => bob.close());
@@ -55,12 +64,49 @@ await inBrowser({ label: 'reading-pages' }, async (env) => {
       await page.goto(env.url(1));
       await logInOn(page, 'zoe', 'pw');
       await openConversation(page, '#open');
+      const sleep = async (): Promise<void> => {
+        isAsleep = true;
+        await Promise.all(closers.splice(0).map((close) => close()));
+      };
+      const write = (word: string) =>
+        Promise.all(Array.from({ length: 60 }, (_, at) => bob.send('#open', `${word} ${at}.`)));
+      const readFromFirst = async (word: string): Promise<void> => {
+        const unread = page.getByRole('link', { name: /^open.*60 unread/ });
+        await unread.waitFor();
+        await inView(page, `${word} 0.`);
+        await page.getByRole('button', { name: 'Jump to latest message' }).click();
+        await unread.waitFor({ state: 'detached' });
+      };
+      await bob.send('#open', 'hello');
+      await inView(page, 'hello');
+      await page.getByRole('link', { name: /^open.*unread/ }).waitFor({ state: 'detached' });
+      await write('live');
+      await inView(page, 'live 59.');
+
+      await sleep();
+      await write('offline');
+      isAsleep = false;
+      await readFromFirst('offline');
+
+      await setWindow(page, 'hidden');
+      await write('hidden');
+      await page.getByRole('link', { name: /^open.*60 unread/ }).waitFor();
+      await setWindow(page, 'focused');
+      await readFromFirst('hidden');
+
+      await setWindow(page, 'unfocused');
+      await write('beside');
+      await inView(page, 'beside 59.');
+      await setWindow(page, 'focused');
+      await page.locator('.to-marker').click();
+      await inView(page, 'beside 0.');
+      await page.getByRole('button', { name: 'Jump to latest message' }).click();
+
       const { value } = Object(await bob.send('#open', 'a tpyo'));
       await inView(page, 'a tpyo');
       await page.locator('#composer').fill('a draft');
 
-      isAsleep = true;
-      await Promise.all(closers.map((close) => close()));
+      await sleep();
       await bob.edit(value.conversation, value.sequence, 'a typo');
       await bob.send('#open', 'first unread');
       await bob.send('#other', 'long ago, @zoe');

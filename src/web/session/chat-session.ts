@@ -121,6 +121,7 @@ export class ChatSession {
 
   /** Call on every connection: loads what only transient events report. */
   start(user: string): void {
+    if (this.#store.state.isListLoaded) void this.reader.marks.awaitBacklog();
     this.#refresher.start();
     this.sender.release(user);
     this.#loads.connected();

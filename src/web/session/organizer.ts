@@ -40,7 +40,7 @@ export class Organizer {
   }
 
   markRead(conversation: Conversation): void {
-    this.#reader.markRead(conversation);
+    this.#reader.marks.markAll(conversation);
     this.clearUnreadMark(conversation);
   }
 

@@ -1,12 +1,11 @@
-/** Receives messages, loads history and sends read marks. */
+/** Receives messages, and loads the list of conversations and their history. */
 
 import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
-import type { ConversationEntry, MessageEntry } from '../../protocol/requests.ts';
+import type { MessageEntry } from '../../protocol/requests.ts';
 import { applyAmendment } from '../model/amendments.ts';
 import type { AppState } from '../model/app-state.ts';
 import { changeConversation, selectOpen } from '../model/app-state.ts';
-import { deservesNotification } from '../model/attention.ts';
 import {
   addressOfMessage,
   addressOrId,
@@ -40,6 +39,7 @@ import { removeTyping } from '../model/presence.ts';
 import { LateChanges } from './late-changes.ts';
 import type { Attention } from './ports.ts';
 import { loadPreviews } from './previews.ts';
+import { ReadMarks, type ReadMarksClient } from './read-marks.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 
@@ -60,7 +60,7 @@ export interface NewMessage {
 }
 
 export interface ReaderOptions {
-  readonly client: Pick<Client, 'onMessage' | 'onEvent' | 'conversations' | 'history' | 'markRead' | 'flush'>;
+  readonly client: Pick<Client, 'onMessage' | 'onEvent' | 'conversations' | 'history'> & ReadMarksClient;
   readonly store: Store<AppState>;
   readonly onNewMessage: (arrived: NewMessage) => void;
   /** Called before the new name is shown. */
@@ -71,7 +71,7 @@ export interface ReaderOptions {
 
 export class Reader {
   readonly #options: ReaderOptions;
-  #attention: Attention = { isVisible: true, isAtEnd: false };
+  readonly marks: ReadMarks;
   readonly #list = new Reloader(() => this.#loadList());
   readonly #lateChanges = new LateChanges();
   /** Changes with each conversation or position shown, to discard responses for the previous one. */
@@ -80,7 +80,8 @@ export class Reader {
 
   constructor(options: ReaderOptions) {
     this.#options = options;
-    const { client } = options;
+    const { client, store } = options;
+    this.marks = new ReadMarks(client, store);
     client.onMessage((message) => this.#receiveMessage(message));
     client.onEvent((event) => this.#received(event));
     // Left by the page's previous session.
@@ -91,13 +92,12 @@ export class Reader {
   refresh(): void {
     const { conversations, isListLoaded } = this.#state;
     const isUnread = [...conversations.values()].some(({ unread }) => unread > 0);
-    if (this.#attention.isVisible && (isUnread || this.awaitedGroup !== null || !isListLoaded))
-      void this.list();
+    if (this.marks.isVisible && (isUnread || this.awaitedGroup !== null || !isListLoaded)) void this.list();
   }
 
   /** Id of the visible group, if the status of a message in it can still change. No event reports that. */
   get awaitedGroup(): string | null {
-    const open = this.#attention.isVisible ? this.#openConversation : null;
+    const open = this.marks.isVisible ? this.#openConversation : null;
     return open?.kind === 'group' && awaitsProgress(open, this.#state.me) ? open.id : null;
   }
 
@@ -114,25 +114,17 @@ export class Reader {
     const { conversations } = outcome.value;
     const { isListLoaded, conversations: before } = this.#state;
     const wanted = isListLoaded ? undefined : this.#openConversation?.name;
-    if (this.#isFirstList) this.#repeatReadMarks(conversations);
+    if (this.#isFirstList) this.marks.repeat(conversations);
     this.#isFirstList = false;
     const after = mergeList(before, conversations);
     for (const [old, name] of findRenamedGroups(before, after)) this.#options.onRenamed(old, name);
     const unlisted = withoutListed(this.#state.outbox, after);
     const outbox = committed.reduce((rest, { key }) => removeEntry(rest, key), unlisted);
-    this.#update((state) => ({ ...state, conversations: after, outbox, isListLoaded: true }));
+    this.marks.update((state) => ({ ...state, conversations: after, outbox, isListLoaded: true }));
     this.#updateOpenId();
     // The conversation was opened before the list was loaded.
     if (wanted !== undefined) await this.open(wanted);
     await loadPreviews(this.#options.store, (conversation, limit) => this.#history(conversation, { limit }));
-  }
-
-  /** The page's previous session may have ended before it sent them. */
-  #repeatReadMarks(stored: readonly ConversationEntry[]): void {
-    for (const { conversation, read } of stored) {
-      const shown = this.#state.conversations.get(conversation)?.read ?? 0;
-      if (shown > read) this.#options.client.markRead(conversation, shown);
-    }
   }
 
   /** Opens the conversation at its first unread message, or at the newest one. */
@@ -145,7 +137,7 @@ export class Reader {
       return;
     }
     const conversation = withMarker(known);
-    this.#attention = { ...this.#attention, isAtEnd: false };
+    this.marks.reset();
     this.#update((state) => ({
       ...state,
       conversations: replaceConversation(state.conversations, conversation),
@@ -201,7 +193,7 @@ export class Reader {
     const last = this.#openConversation?.lastSequence ?? 0;
     if (messages !== null) this.#updateWindow(open.id, (window) => appendNewer(window, messages, last));
     this.#setLoading('newer', false);
-    this.setAttention(this.#attention);
+    this.marks.markIfSeen();
   }
 
   async jumpToNewest(): Promise<void> {
@@ -230,23 +222,11 @@ export class Reader {
   }
 
   /** Marks visible messages as read. */
-  setAttention(attention: Attention): void {
-    const isVisibleAgain = attention.isVisible && !this.#attention.isVisible;
-    // The user may close the page next, or turn to another device.
-    if (!attention.isVisible && this.#attention.isVisible) this.#options.client.flush();
-    this.#attention = attention;
+  setAttention(change: Partial<Attention>): void {
+    const isVisibleAgain = change.isVisible === true && !this.marks.isVisible;
+    this.marks.setAttention(change);
     // The user may have read on another device meanwhile.
     if (isVisibleAgain) this.refresh();
-    const open = this.#openConversation;
-    if (open === null || !attention.isVisible || !attention.isAtEnd || open.window.hasNewer) return;
-    this.markRead(open);
-  }
-
-  markRead(conversation: Conversation): void {
-    const { id, lastSequence, read, unread } = conversation;
-    if (lastSequence <= read && unread === 0) return;
-    this.#options.client.markRead(id, lastSequence);
-    this.#updateConversation(id, (known) => applyReadMark(known, lastSequence));
   }
 
   #receiveMessage(message: MessageEntry): void {
@@ -255,11 +235,10 @@ export class Reader {
     const isOwn = isWrittenBy(message, me);
     const open = this.#openConversation;
     const isOpen = openId === message.conversation || open?.id === `to:${address}`;
-    const isSeen =
-      isOpen && this.#attention.isVisible && this.#attention.isAtEnd && open?.window.hasNewer !== true;
+    const isSeen = isOpen && this.marks.isWatching && open?.window.hasNewer !== true;
     const isMentioned = !isOwn && mentionsUser(message.text, me);
     const isNew = message.sequence > (this.#state.conversations.get(message.conversation)?.lastSequence ?? 0);
-    this.#update((state) => ({
+    this.marks.update((state) => ({
       ...state,
       conversations: applyMessage(state.conversations, { message, me, isSeen, isMentioned }),
       openId: isOpen ? message.conversation : state.openId,
@@ -267,12 +246,7 @@ export class Reader {
       outbox: isOwn ? applyOwnMessage(state.outbox, message) : state.outbox,
     }));
     if (!isOpen) this.#updateWindow(message.conversation, (window) => trimWindow(window, maxClosedMessages));
-    if (isSeen && !isOwn) {
-      // A late mark would cause a needless Web Push, or delay the read receipt of a direct message.
-      const mayWait =
-        open?.kind !== 'direct' && open !== null && !deservesNotification(open, { isMentioned });
-      this.#options.client.markRead(message.conversation, message.sequence, { mayWait });
-    }
+    if (isSeen && !isOwn) this.marks.markArrived(message, isMentioned);
     if (message.thread !== undefined) this.#lateChanges.addReply(message);
     this.#options.onNewMessage({ message, isNews: !isOwn && isNew, isSeen, isMentioned });
   }
@@ -292,8 +266,10 @@ export class Reader {
         this.#updateConversation(event.conversation, (known) => applyAmendment(known, event));
         return;
       case 'changed':
-        if (event.what === 'read')
-          this.#updateConversation(event.conversation, (known) => applyReadMark(known, event.sequence));
+        if (event.what !== 'read') return;
+        this.marks.update((state) =>
+          changeConversation(state, event.conversation, (known) => applyReadMark(known, event.sequence)),
+        );
         return;
       case 'group':
         if (membershipChanges.has(event.kind) && 'user' in event && event.user === this.#state.me)

@@ -6,7 +6,7 @@ import type { MessageEntry, Reply } from '../../protocol/requests.ts';
 import { applyAmendments } from '../model/amendments.ts';
 import type { AppState, MessagePlace } from '../model/app-state.ts';
 import type { Conversation } from '../model/conversations.ts';
-import { isPersonal, newConversation } from '../model/conversations.ts';
+import { isPersonal, isWrittenBy, newConversation } from '../model/conversations.ts';
 import { findMessage } from '../model/message-window.ts';
 import type { OpenThread } from '../model/threads.ts';
 import { findFollowed, mergeMessages } from '../model/threads.ts';
@@ -27,8 +27,9 @@ export class ThreadReader {
   readonly #followed: FollowedThreads;
   readonly #readMark = new Reloader(() => this.#sendReadMark());
   readonly #lateChanges = new LateChanges();
-  /** The end of the open thread is on the screen. */
-  #isWatched = false;
+  #attention: Attention = { isVisible: true, isAtEnd: false };
+  /** The marker is at a reply that the user has not seen yet. */
+  #isMarkerUnseen = false;
   /** Changes with each thread shown, to discard responses for the previous one. */
   #view = 0;
 
@@ -50,6 +51,7 @@ export class ThreadReader {
     const followed = findFollowed(this.#store.state.followedThreads, id, root);
     const known = findMessage(window, root) ?? followed?.root;
     const marker = followed !== null && followed.unread > 0 ? Math.max(root, followed.read) + 1 : null;
+    this.#isMarkerUnseen = marker !== null;
     this.#store.set({
       thread: {
         conversation: id,
@@ -85,15 +87,21 @@ export class ThreadReader {
 
   close(): void {
     this.#view += 1;
-    this.#isWatched = false;
+    this.#attention = { ...this.#attention, isAtEnd: false };
     const { thread, composerMode } = this.#store.state;
     if (thread !== null) this.#store.set({ thread: null });
     if (composerMode.kind !== 'new' && composerMode.thread !== null)
       this.#store.set({ composerMode: { kind: 'new' } });
   }
 
-  setAttention({ isVisible, isAtEnd }: Attention): void {
-    this.#isWatched = isVisible && isAtEnd;
+  /** The end of the open thread is on the screen. */
+  get #isWatched(): boolean {
+    return this.#attention.isVisible && this.#attention.isAtEnd;
+  }
+
+  setAttention(change: Partial<Attention>): void {
+    this.#attention = { ...this.#attention, ...change };
+    if (this.#isWatched) this.#isMarkerUnseen = false;
     void this.#readMark.run();
   }
 
@@ -115,6 +123,7 @@ export class ThreadReader {
     const isOpen = thread?.conversation === message.conversation && thread.root === root;
     const isSeen = isOpen && this.#isWatched;
     if (isOpen) this.#change((open) => ({ ...open, messages: mergeMessages(open.messages, [message]) }));
+    if (isOpen && !isSeen && !isWrittenBy(message, me)) this.#moveMarker(thread, message.sequence);
     const isFollowed = (): boolean =>
       findFollowed(this.#store.state.followedThreads, message.conversation, root) !== null;
     const conversation = conversations.get(message.conversation) ?? newConversation(message.to);
@@ -124,6 +133,12 @@ export class ThreadReader {
       await this.#followed.reload({ conversation: message.conversation, sequence: root });
     if (isSeen) void this.#readMark.run();
     return { isSeen, isFollowed: isFollowed() };
+  }
+
+  #moveMarker({ marker }: OpenThread, sequence: number): void {
+    if (marker !== null && (this.#isMarkerUnseen || !this.#attention.isAtEnd)) return;
+    this.#isMarkerUnseen = true;
+    this.#change((thread) => ({ ...thread, marker: sequence }));
   }
 
   /** All pages as one answer. */

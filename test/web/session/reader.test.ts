@@ -42,6 +42,7 @@ class ChatSession {
       },
       markRead: (conversation, sequence, { mayWait } = {}) =>
         void this.heard.push(`read ${conversation} ${sequence}${mayWait ? ' may wait' : ''}`),
+      caughtUp: () => this.answer,
       flush: () => void this.heard.push('flush'),
     };
     this.reader = new Reader({
@@ -105,6 +106,53 @@ t.test('reader: messages that the user reads on another device become read here,
   await settle();
   t.equal(chat.unread('d:1:2'), 0, 'the list is reloaded when the page becomes visible');
 });
+
+async function watchBob() {
+  const chat = new ChatSession();
+  chat.conversations = [entry({ read: 3, unread: 0 })];
+  await chat.reader.list();
+  await chat.reader.open('bob');
+  chat.reader.setAttention({ isVisible: true, isAtEnd: true });
+  const receive = (sequence: number) => chat.deliver?.(message({ sequence }));
+  return { chat, receive, shown: () => chat.store.state.conversations.get('d:1:2') };
+}
+
+t.test('reader: the marker moves to the first message that a hidden page receives', async (t) => {
+  const { chat, receive, shown } = await watchBob();
+  receive(4);
+  t.has(shown(), { unread: 0, marker: null });
+  chat.reader.setAttention({ isVisible: false });
+  receive(5);
+  receive(6);
+  chat.reader.setAttention({ isVisible: true });
+  t.has(shown(), { unread: 2, marker: 5 }, 'they are not rendered yet');
+  chat.reader.setAttention({ isAtEnd: true });
+  t.has(shown(), { unread: 0, marker: 5 });
+  chat.reader.setAttention({ isAtEnd: false });
+  receive(7);
+  t.has(shown(), { unread: 1, marker: 5 }, 'it stays for a user who has scrolled up');
+  chat.tell({ ev: 'changed', what: 'read', conversation: 'd:1:2', sequence: 7 });
+  t.has(shown(), { unread: 0, marker: null }, 'read on another device');
+});
+
+for (const isAtEnd of [true, false]) {
+  t.test(
+    `reader: the messages of an outage ${isAtEnd ? 'are read if they fit' : 'stay unread if they do not fit'} on the screen`,
+    async (t) => {
+      const { chat, receive, shown } = await watchBob();
+      const endBacklog = chat.hold();
+      const waiting = chat.reader.marks.awaitBacklog();
+      receive(4);
+      chat.reader.setAttention({ isAtEnd: true });
+      receive(5);
+      chat.reader.setAttention({ isAtEnd });
+      endBacklog();
+      await waiting;
+      t.equal(shown()?.marker, 4);
+      t.same(chat.heard, isAtEnd ? ['read d:1:2 5'] : []);
+    },
+  );
+}
 
 const notifyAll = { notify: 'all', favourite: false, section: '', hiddenAt: 0, unreadFrom: 0 } as const;
 

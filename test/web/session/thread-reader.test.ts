@@ -1,5 +1,6 @@
 import t from 'tap';
 import { type AppState, defaultSettings, initialState } from '../../../src/web/model/app-state.ts';
+import { newConversation } from '../../../src/web/model/conversations.ts';
 import { Store } from '../../../src/web/session/store.ts';
 import { ThreadReader } from '../../../src/web/session/thread-reader.ts';
 import { settle } from '../../harness/virtual-clock.ts';
@@ -16,4 +17,19 @@ t.test('thread reader: a new session loads the open thread again', async (t) => 
   void new ThreadReader({ ask, onEvent: () => () => undefined }, store);
   await settle();
   t.same([store.state.thread?.state, store.state.thread?.messages], ['loaded', messages]);
+});
+
+t.test('thread reader: the marker is at the first reply of the latest absence', async (t) => {
+  const store = new Store<AppState>({ ...initialState(defaultSettings), me: 'ann' }, (action) => action());
+  const ask = async () => ({ kind: 'receipt', value: { messages: [], threads: [] } }) as never;
+  const reader = new ThreadReader({ ask, onEvent: () => () => undefined }, store);
+  await reader.open(newConversation('bob', 'd:1:2'), 1);
+  const markers = [];
+  for (const [at, isVisible] of [true, false, false, true, false].entries()) {
+    reader.setAttention({ isVisible, isAtEnd: true });
+    const reply = message({ sequence: at + 2, thread: 1 });
+    await reader.receive({ message: reply, isNews: true, isSeen: false, isMentioned: false }, 1);
+    markers.push(store.state.thread?.marker);
+  }
+  t.same(markers, [null, 3, 3, 3, 6]);
 });

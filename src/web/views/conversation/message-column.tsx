@@ -1,7 +1,7 @@
 /** Messages with their composer: of a conversation, or of one of its threads. */
 
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Conversation } from '../../model/conversations.ts';
 import { isComposing } from '../../model/keys.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
@@ -106,12 +106,10 @@ function TypingLine({ conversation }: { readonly conversation: string }): JSX.El
 
 /** Tracks whether the newest message is visible to the user. Call the returned function when it enters or leaves the viewport. */
 function useAttention(reader: Pick<Reader, 'setAttention'>): (isAtEnd: boolean) => void {
-  const isAtEnd = useRef(false);
-  const report = (): void => {
-    const isVisible = document.visibilityState === 'visible' && document.hasFocus();
-    reader.setAttention({ isVisible, isAtEnd: isAtEnd.current });
-  };
+  const isVisible = (): boolean => !document.hidden && document.hasFocus();
   useEffect(() => {
+    // Without the position, because a hidden page may not have rendered its newest messages.
+    const report = (): void => reader.setAttention({ isVisible: isVisible() });
     window.addEventListener('focus', report);
     window.addEventListener('blur', report);
     document.addEventListener('visibilitychange', report);
@@ -121,8 +119,5 @@ function useAttention(reader: Pick<Reader, 'setAttention'>): (isAtEnd: boolean) 
       document.removeEventListener('visibilitychange', report);
     };
   }, [reader]);
-  return (value) => {
-    isAtEnd.current = value;
-    report();
-  };
+  return (isAtEnd) => reader.setAttention({ isVisible: isVisible(), isAtEnd });
 }

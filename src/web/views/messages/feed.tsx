@@ -17,6 +17,7 @@ import { IconButton } from '../controls/icons.tsx';
 import { titleOf } from '../labels.ts';
 import { type FeedContext, FeedRow } from './feed-row.tsx';
 import { actionsOn } from './message-actions.tsx';
+import { estimateHeight, isMessage, rowKeyAt } from './row-keys.ts';
 
 interface FeedProps extends FeedContext {
   readonly rows: readonly Row[];
@@ -38,13 +39,11 @@ interface FeedState {
 
 /** Load more messages within this many rows of an end. */
 const nearRows = 25;
-/** By the first letter of the key. A message counts as one line: too few rendered rows would take another round. */
-const estimates: Readonly<Record<string, number>> = { s: 240, d: 44, u: 36, m: 30, o: 60 };
 /** Limit of renders to reach the measured layout. */
 const maxRounds = 4;
 
 export class Feed extends Component<FeedProps, FeedState> {
-  readonly #layout = new VirtualList((key) => estimates[key.charAt(0)] ?? 52);
+  readonly #layout = new VirtualList(estimateHeight);
   readonly #viewport = createRef<HTMLElement>();
   readonly #list = createRef<HTMLDivElement>();
   readonly #before = createRef<HTMLDivElement>();
@@ -58,6 +57,7 @@ export class Feed extends Component<FeedProps, FeedState> {
   #rendered = { start: 0, end: 0 };
   /** Scroll to the unread marker once it is loaded. */
   #shouldShowMarker: boolean;
+  #marker: number | null;
   #focusKey: string | null = null;
   /** Message focused by a click or jump, not by arrow keys. */
   #clickedKey: string | null = null;
@@ -65,7 +65,8 @@ export class Feed extends Component<FeedProps, FeedState> {
 
   constructor(props: FeedProps) {
     super(props);
-    this.#shouldShowMarker = props.conversation.marker !== null;
+    this.#marker = props.conversation.marker;
+    this.#shouldShowMarker = this.#marker !== null;
     this.state = {
       activeKey: null,
       highlightedKey: null,
@@ -202,10 +203,14 @@ export class Feed extends Component<FeedProps, FeedState> {
 
   #setRows(rows: readonly Row[]): void {
     if (rows === this.#rows) return;
-    // At the end, the list follows new messages, even if it was opened at the unread marker.
+    const { marker } = this.props.conversation;
     const isExtended = this.#rows !== null && rows.at(-1)?.key !== this.#rows.at(-1)?.key;
-    if (isExtended && this.state.isAtEnd && this.#layout.isAtEnd(this.#height) && this.#focusKey === null)
-      this.#layout.anchorToEnd();
+    if (this.state.isAtEnd && this.#layout.isAtEnd(this.#height) && this.#focusKey === null) {
+      if (stopsAtMarker(this.props)) this.#shouldShowMarker ||= marker !== this.#marker;
+      else if (isExtended) this.#layout.anchorToEnd();
+    }
+    this.#marker = marker;
+    if (marker === null) this.#shouldShowMarker = false;
     this.#rows = rows;
     this.#layout.heights.setKeys(rows.map(({ key }) => key));
     if (this.#shouldShowMarker && this.#layout.heights.indexOf('unread') >= 0) {
@@ -376,14 +381,9 @@ export class Feed extends Component<FeedProps, FeedState> {
   }
 }
 
-/** Key of the message that contains the element. */
-function rowKeyAt(target: EventTarget | null): string | null {
-  const row = target instanceof Element ? target.closest('[data-sequence]') : null;
-  return row?.getAttribute('data-key') ?? null;
-}
-
-function isMessage(key: string): boolean {
-  return key.startsWith('m') || key.startsWith('o');
+/** Missed messages must not scroll out of view. The exception is a visible window without focus, which the user may be watching. */
+function stopsAtMarker({ thread, conversation: { marker, read } }: FeedProps): boolean {
+  return thread === null && marker !== null && marker > read && (document.hidden || document.hasFocus());
 }
 
 function setHeight(element: HTMLElement | null, height: number): void {
