@@ -6,7 +6,7 @@ export const everyone = 'all';
 const maxMentions = 200;
 
 /** Scripts without spaces between words, or with suffixes on names: a name may directly follow or precede other text. */
-const joined = String.raw`\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}ー\p{Script=Hangul}\p{Script=Thai}`;
+const joined = String.raw`\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\u30fc\p{Script=Hangul}\p{Script=Thai}`;
 const letter = String.raw`[\p{L}\p{M}\p{N}]`;
 /** With its full-width and small forms. */
 const at = '[@＠﹫]';
@@ -16,8 +16,9 @@ export const mentionSign = `${at}(?<!(?:${at}|(?![${joined}])${letter}_*).)`;
 /** Pattern source for the characters that begin with a name. Leaves room for decomposed accents, and for what ends the name. */
 export const mentionWord = String.raw`[\p{L}\p{M}\p{N}._-]{1,${2 * limits.nameMaxChars}}`;
 
-/** A link ends at punctuation that a mention can follow without a space. */
-const codeOrLink = /```[\s\S]*?(?:```|$)|`[^`\n]+`|https?:\/\/[^\s<>"'`,)，。、：；！？）]+/g;
+/** A link ends at punctuation that a mention can follow without a space, including `，。、：；！？）`. */
+const codeOrLink =
+  /```[\s\S]*?(?:```|$)|`[^`\n]+`|https?:\/\/[^\s<>"'`,)\uff0c\u3002\u3001\uff1a\uff1b\uff01\uff1f\uff09]+/g;
 const mention = new RegExp(`${mentionSign}(${mentionWord})|^(${mentionWord})[:,](?!\\S)`, 'gu');
 const nameEnd = new RegExp(
   String.raw`(?<=.)(?=[._-]*(?:$|(?!\p{M})[${joined}]))|(?<=[${joined}])(?=\p{L})`,
@@ -33,7 +34,7 @@ export interface Mention {
 
 /** A quick test before `findMentions`. */
 export function mayMention(text: string): boolean {
-  return /[@＠﹫]|^\S+[:,]/.test(text);
+  return /[@\uff20\ufe6b]|^\S+[:,]/.test(text);
 }
 
 export function findMentions(text: string): readonly Mention[] {
