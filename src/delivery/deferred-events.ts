@@ -10,6 +10,7 @@ import type { GroupEvent } from '../chat/vocabulary/group-types.ts';
 import type { AccountId, ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
 import { hasMembers } from './audience.ts';
 import { EventQueue } from './event-queue.ts';
+import { Membership } from './membership.ts';
 import type { DeliveryView } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 import type { Subscriber } from './subscriber.ts';
@@ -38,7 +39,7 @@ type PersonChange = StateChange & { readonly what: 'person' };
 interface DeferredEvent {
   /** Only its length is used; see `charactersPerEvent`. */
   readonly text?: string;
-  concerns(account: AccountId): boolean;
+  concerns(reader: Membership): boolean;
   deliver(reader: Subscriber, isSuperseded: boolean): void;
 }
 
@@ -111,7 +112,7 @@ export class DeferredEvents {
     const accounts = new Set(readers.map(({ account }) => account));
     this.#handed += readers.length;
     this.#addUrgent(event, {
-      concerns: (account) => accounts.has(account),
+      concerns: ({ account }) => accounts.has(account),
       deliver: (reader) => reader.group(event),
     });
     return true;
@@ -126,12 +127,15 @@ export class DeferredEvents {
     this.#readers.set(reader, end);
     const unseen = reader.wantsEveryReaction ? events.allBetween(next, end) : events.newestBetween(next, end);
     this.#handed += unseen.length;
-    const due = unseen.filter(({ event }) => event.concerns(reader.account));
-    for (const { event, isSuperseded } of due) {
+    const membership = new Membership(this.#view, reader.account);
+    let isServed = false;
+    for (const { event, isSuperseded } of unseen) {
+      if (!event.concerns(membership)) continue;
+      isServed = true;
       this.#handed += Math.floor((event.text?.length ?? 0) / charactersPerEvent);
       event.deliver(reader, isSuperseded);
     }
-    return due.length > 0;
+    return isServed;
   }
 
   stop(): void {
@@ -147,10 +151,7 @@ export class DeferredEvents {
     const push = messagePushOf(this.#view, event);
     this.#addUrgent(event, {
       text: body.kind === 'text' ? body.text : '',
-      concerns: (account) => {
-        const conversation = this.#view.conversation(id);
-        return conversation?.includes(account) === true && conversation.joinedBehind(account) < sequence;
-      },
+      concerns: (reader) => reader.isIn(id, sequence),
       deliver: (reader) => reader.message(push),
     });
     return from;
@@ -164,7 +165,7 @@ export class DeferredEvents {
     if (push === null) return null;
     const deferred: DeferredEvent = {
       text: change.kind === 'text' ? change.text : '',
-      concerns: (account) => this.#view.conversation(id)?.includes(account) === true,
+      concerns: (reader) => reader.isIn(id),
       deliver: (reader) => reader.amended(push),
     };
     if (isReaction) this.#add(`${id} ${sequence}`, deferred);
@@ -178,7 +179,7 @@ export class DeferredEvents {
       this.#waitingPeople.delete(person);
       if (this.#view.accountById(person) === undefined) continue;
       this.#peopleInRound += 1;
-      this.#addChange(change, `${person}`, (account) => account !== person);
+      this.#addChange(change, `${person}`, ({ account }) => account !== person);
     }
   }
 
@@ -186,7 +187,7 @@ export class DeferredEvents {
     if (!('by' in change) || !this.#isCrowded(change.conversation, least.notices)) return null;
     const id = change.conversation;
     const subject = `${id} ${change.what} ${change.what === 'pin' ? change.sequence : change.field}`;
-    this.#addChange(change, subject, (account) => this.#view.conversation(id)?.includes(account) === true);
+    this.#addChange(change, subject, (reader) => reader.isIn(id));
     return change.by;
   }
 

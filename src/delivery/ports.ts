@@ -10,6 +10,12 @@ export type MessageState = Pick<
   'editedMs' | 'deleted' | 'reactions' | 'revision' | 'pinned' | 'thread' | 'replies'
 >;
 
+/** Encoded forms by dialect, and their sizes. The first sink that needs one stores it for the others. */
+export interface Forms {
+  [dialect: string]: string | undefined;
+  [size: symbol]: number | undefined;
+}
+
 /** A message for delivery, shared by all its readers. */
 export interface Push {
   readonly kind: 'message';
@@ -20,8 +26,7 @@ export interface Push {
   readonly toName: string;
   /** Its amendments, pin and thread; empty for most. */
   readonly state: MessageState;
-  /** Encoded forms by dialect. The first sink that needs one stores it for the others. */
-  readonly forms: Partial<Record<string, string>>;
+  readonly forms: Forms;
 }
 
 /** An amendment for delivery. */
@@ -34,7 +39,7 @@ export interface AmendmentPush {
   readonly comment?: string;
   /** A live reaction that a later one has followed: `entry` has the result of both. */
   readonly isSuperseded?: true;
-  readonly forms: Partial<Record<string, string>>;
+  readonly forms: Forms;
 }
 
 /** A connection, as an outbox sees it. Methods must not throw. */

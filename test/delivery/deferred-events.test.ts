@@ -152,6 +152,19 @@ t.test('deferred events: somebody outside the group gets none of its reactions',
   t.same(dan, []);
 });
 
+t.test('deferred events: a round with several conversations gives each reader only its own', async (t) => {
+  const { world, ann, settled, listen, readers } = await announced(crowdReaders.messages);
+  world.append(null, { kind: 'register', name: 'dan', passwordHash: 'x' });
+  await settled();
+  const dan = listen(world.engine.machine.accountByName('dan')?.id ?? 0);
+  await world.clock.advance(fastRoundMs);
+  const places = ['#lobby', group, group, '#lobby', group];
+  for (const to of places) world.append(ann, textTo(to, to));
+  world.apply();
+  await world.clock.advance(2 * fastRoundMs);
+  t.same([readers.cleo, dan], [places, ['#lobby', '#lobby']]);
+});
+
 t.test('deferred events: nothing waits without a crowd, or in a small conversation', async (t) => {
   for (const [crowdSize, to] of [
     [0, '#lobby'],

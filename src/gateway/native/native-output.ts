@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import type { AccountId } from '../../chat/vocabulary/types.ts';
 import { hasMembers } from '../../delivery/audience.ts';
 import type { AmendmentPush, Push, Sink } from '../../delivery/ports.ts';
 import type { Part } from '../../protocol/compact-frames.ts';
@@ -16,6 +17,7 @@ import type { EventKey } from './shared-events.ts';
 
 /** Estimate for a message in a compact frame, without its text. */
 const plainMessageBytes = 64;
+const nativeBytes = Symbol('nativeBytes');
 
 interface Connection {
   close(code: ErrorCode): void;
@@ -32,6 +34,8 @@ export class NativeOutput implements Sink {
   readonly #dependencies: NativeDependencies;
   readonly #connection: Connection;
   readonly #load = new LoadNotice();
+  /** The last author that the next write describes. */
+  #describedAuthor: AccountId | null = null;
 
   constructor(writer: FrameWriter, dependencies: NativeDependencies, connection: Connection) {
     this.progress = new ReaderProgress(dependencies.view, dependencies.delivery.cursors);
@@ -88,12 +92,14 @@ export class NativeOutput implements Sink {
     const plain = this.isCompact ? plainMessageOf(push) : null;
     if (plain !== null) return this.#pushPart(plain, plainMessageBytes + plain.text.length);
     push.forms.native ??= encodeMessage(push);
-    return this.#pushPart(push.forms.native, Buffer.byteLength(push.forms.native));
+    push.forms[nativeBytes] ??= Buffer.byteLength(push.forms.native);
+    return this.#pushPart(push.forms.native, push.forms[nativeBytes]);
   }
 
   amended(push: AmendmentPush): number {
     push.forms.native ??= encodeAmendment(push);
-    return this.#pushPart(push.forms.native, Buffer.byteLength(push.forms.native));
+    push.forms[nativeBytes] ??= Buffer.byteLength(push.forms.native);
+    return this.#pushPart(push.forms.native, push.forms[nativeBytes]);
   }
 
   skipped(conversation: string): void {
@@ -113,10 +119,13 @@ export class NativeOutput implements Sink {
 
   /** Otherwise all readers of a large conversation would ask for its latest author at the same time. */
   #describeAuthor({ message }: Push): void {
+    if (!this.awaitsFlush) this.#describedAuthor = null;
+    if (message.from === this.#describedAuthor) return;
     const { view } = this.#dependencies;
     const isLarge = hasMembers(view.conversation(message.conversation), limits.contactMembers + 1);
     const author = isLarge ? view.accountById(message.from) : undefined;
     if (author === undefined) return;
+    this.#describedAuthor = author.id;
     this.writeShared(author.id, () => ({
       ev: 'changed',
       what: 'person',

@@ -91,3 +91,19 @@ t.test('people: who watches contacts gets the author before a message of a large
   await ann.query({ op: 'watch', contacts: true, on: false });
   t.equal(await eventsOf('#lobby'), 'message');
 });
+
+t.test(
+  'people: consecutive messages that are written together share the event for their author',
+  async (t) => {
+    await ann.query({ op: 'watch', contacts: true });
+    const texts = Array.from({ length: 20 }, (_, at) => `burst ${at}`);
+    const cleo = await NativeClient.join(port, 'cleo');
+    t.teardown(() => cleo.close());
+    const from = ann.received.length;
+    cleo.send(texts.map((text, at) => ({ op: 'send', to: '#lobby', text, n: 3 + at, low: 3 })));
+    await ann.next(({ text }) => text === texts.at(-1));
+    const events = ann.received.slice(from).filter(({ ev, what }) => ev === 'message' || what === 'person');
+    t.match(events[0], { person: { name: 'cleo' } });
+    t.ok(events.filter(({ what }) => what === 'person').length < texts.length);
+  },
+);
