@@ -366,7 +366,9 @@ export class Client extends ClientRequests {
     if (next !== null) this.#wake(next);
     if (this.#acknowledger.flushAtMs !== null) this.#wake(this.#acknowledger.flushAtMs);
     const again = this.#queue.nextRetryMs();
-    if (again !== null && this.#connector.isReady) this.#wake(again);
+    // This method visits every request, so the retries of a long queue are gathered.
+    const pauseMs = Math.min(timings.busyCheckMs, Math.floor(this.#queue.size / timings.requestsPerPauseMs));
+    if (again !== null && this.#connector.isReady) this.#wake(Math.max(again, now + pauseMs));
   }
 }
 

@@ -672,6 +672,16 @@ for (const [what, code, ends, expected] of [
   });
 }
 
+t.test('client: the retries of a long queue are gathered, and each succeeds once', async (t) => {
+  const { clock, cluster, client } = await loggedIn();
+  const texts = Array.from({ length: 1_000 }, (_, at) => `${at}`);
+  cluster.refusals.push(...Array.from({ length: 5 * texts.length }, () => 'BUSY' as const));
+  const before = cluster.frames.length;
+  await within(clock, 10_000, Promise.all(texts.map((text) => client.send('bob', text))));
+  t.ok(cluster.frames.length - before < texts.length, 'a frame carries many of the 6,000 attempts');
+  t.same(cluster.messages.map(({ text }) => text).sort(), texts.sort());
+});
+
 t.test('client: a login that succeeds while the client moves to another node remains valid', async (t) => {
   const { clock, cluster, client, kinds } = world();
   cluster.accounts.set('ann', 'pw').set('bob', 'pw');
