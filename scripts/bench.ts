@@ -10,6 +10,7 @@ import { programCommand } from '../src/base/package-files.ts';
 import type { Arguments, Program } from '../src/cli/program/arguments.ts';
 import { chromiumPath, lacksChromium } from '../test/harness/chromium.ts';
 import type { RealCluster, RealClusterOptions } from '../test/harness/real-cluster.ts';
+import { measureAbsence } from './support/bench/absence.ts';
 import { compare, comparisonTable } from './support/bench/comparison.ts';
 import { comparisonPicture } from './support/bench/comparison-picture.ts';
 import { conclaveTarget } from './support/bench/conclave-target.ts';
@@ -61,6 +62,7 @@ const program: Program = {
     { name: 'push', value: 'P', help: 'instead: Web Push to P people, also through kills of the leader' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
     { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
+    { name: 'absence', value: 'M', help: 'in a browser: log in over a slow link after missing M messages' },
     { name: 'search', value: 'M', help: 'without a cluster: search among M messages' },
     { name: 'connections', value: 'C', help: 'sessions of the client process (default 4)' },
     { name: 'bytes', value: 'B', help: 'length of a message (default 200)' },
@@ -82,6 +84,7 @@ const { numbers, json, mode, picture, crowd, crowdConfig } = readCommandLine(pro
   numbers: {
     'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
     scroll: args.integer('scroll', 100, 100_000) ?? 0,
+    absence: args.integer('absence', 0, 1_000_000) ?? 0,
     search: args.integer('search', 1_000, 10_000_000) ?? 0,
     'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
     people: args.integer('people', 50, 10_000) ?? 0,
@@ -115,6 +118,7 @@ function modeOf(args: Arguments): () => Promise<number> {
     push: pushOnly,
     idle: idleOnly,
     scroll: scrollOnly,
+    absence: absenceOnly,
     search: searchOnly,
   };
   const isGiven = (name: string): boolean => args.has(name) || args.text(name) !== undefined;
@@ -247,9 +251,20 @@ async function idleOnly(): Promise<number> {
   return 0;
 }
 
-async function scrollOnly(): Promise<number> {
+function requireChromium(): string {
   const path = chromiumPath();
   if (path === null) throw new Error(lacksChromium);
+  return path;
+}
+
+async function absenceOnly(): Promise<number> {
+  const path = requireChromium();
+  const plan = { missed: numbers.absence, bytes: numbers.bytes };
+  return printFacts(await onCluster((cluster) => measureAbsence(cluster, path, plan)));
+}
+
+async function scrollOnly(): Promise<number> {
+  const path = requireChromium();
   const measure = (cluster: RealCluster) => measureScroll(cluster, path, numbers.scroll, 2 * numbers.seconds);
   const figures = await onCluster(measure);
   if (json) {

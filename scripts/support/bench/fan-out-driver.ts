@@ -64,7 +64,7 @@ class Tally {
   }
 
   /** Returns the handler of its frames. Messages of a group arrive in order, so the last one of a frame suffices. */
-  newReader(): (frame: string) => void {
+  newReader(): (frame: Buffer) => void {
     let last = 0;
     return (frame) => {
       const sequence = Math.max(last, numberAfter(frame, '"sequence":'));

@@ -1,11 +1,11 @@
 /** A bot on the leader writes to a group in a loop, and the members read on a follower: how late are the messages of a person? */
 import { assert } from '../../../src/base/assert.ts';
-import { type Client, connect } from '../../../src/client/index.ts';
+import type { Client } from '../../../src/client/index.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { until } from '../../../test/harness/until.ts';
 import { keepAcknowledging, LightReader } from './light-reader.ts';
-import { succeed } from './pauses.ts';
 import { groupMembers, type Person, populate } from './population.ts';
+import { newUser } from './users.ts';
 
 const flooded = 'everybody';
 const probeEveryMs = 200;
@@ -45,7 +45,7 @@ export async function measureFlood(cluster: RealCluster, plan: FloodPlan) {
   const observers = people.filter((_, at) => at % groupMembers === 0);
   const bot = await newUser(cluster, 'bot', [flooded]);
   const person = await newUser(cluster, 'ann', [flooded, ...observers.map(({ group }) => group)]);
-  const outsider = await newUser(cluster, 'outsider', []);
+  const outsider = await newUser(cluster, 'outsider');
   await outsider.close();
   await cluster.converged();
   const { host, httpPort: port } = cluster.node(((await cluster.leader()).id % cluster.nodes.length) + 1);
@@ -69,14 +69,6 @@ export async function measureFlood(cluster: RealCluster, plan: FloodPlan) {
     closeReaders();
     await Promise.all([bot.close(), person.close()]);
   }
-}
-
-async function newUser(cluster: RealCluster, name: string, groups: readonly string[]): Promise<Client> {
-  const client = connect({ nodes: cluster.httpAddresses });
-  await succeed(client.register(name, 'password of the benchmark'));
-  await succeed(client.login(name, 'password of the benchmark'));
-  for (const group of groups) await succeed(client.joinGroup(group));
-  return client;
 }
 
 async function measureOnce(scene: Scene, plan: FloodPlan, inFlight: number) {
@@ -131,8 +123,8 @@ class Probes {
     return `probe ${kind} ${Math.round(performance.now())}`;
   }
 
-  find(frame: string): void {
-    for (const [, kind = '', sentMs] of frame.matchAll(/"probe (\w+) (\d+)"/g)) {
+  find(frame: Buffer): void {
+    for (const [, kind = '', sentMs] of String(frame).matchAll(/"probe (\w+) (\d+)"/g)) {
       this.missing -= 1;
       const delayMs = Math.round(performance.now()) - Number(sentMs);
       this.#longestMs.set(kind, Math.max(delayMs, this.#longestMs.get(kind) ?? 0));

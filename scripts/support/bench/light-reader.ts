@@ -19,9 +19,12 @@ export class LightReader {
   static async open(
     { host, port }: ServerAddress,
     session: Session,
-    onMessages: (frame: string) => void,
+    onMessages: (frame: Buffer) => void,
   ): Promise<LightReader> {
-    const socket = new WebSocket(`ws://${host}:${port}/ws`, { perMessageDeflate: false });
+    const socket = new WebSocket(`ws://${host}:${port}/ws`, {
+      perMessageDeflate: false,
+      skipUTF8Validation: true,
+    });
     await once(socket, 'open');
     socket.send(JSON.stringify({ op: 'hello', v: 1, session: session.id, secret: session.secret }));
     await new Promise((resolve, reject) => {
@@ -31,8 +34,7 @@ export class LightReader {
     });
     const reader = new LightReader(socket);
     socket.removeAllListeners('message');
-    socket.on('message', (data) => {
-      const frame = String(data);
+    socket.on('message', (frame: Buffer) => {
       const index = numberAfter(frame, '"index":');
       if (index <= reader.#index) return;
       reader.#index = index;
@@ -76,7 +78,7 @@ export function keepAcknowledging(readers: readonly LightReader[]): () => void {
 }
 
 /** Parses the number after the last `key` in the frame; 0 without one. */
-export function numberAfter(frame: string, key: string): number {
+export function numberAfter(frame: Buffer, key: string): number {
   const at = frame.lastIndexOf(key);
-  return at < 0 ? 0 : Number.parseInt(frame.slice(at + key.length, at + key.length + 16), 10);
+  return at < 0 ? 0 : Number.parseInt(frame.toString('latin1', at + key.length, at + key.length + 16), 10);
 }

@@ -1,9 +1,10 @@
 /** Measures the chat page: the time until it can be used, and scrolling through a long conversation in both directions. */
 import type { Page } from 'playwright-core';
-import { type Client, connect } from '../../../src/client/index.ts';
+import type { Client } from '../../../src/client/index.ts';
 import { logInOn } from '../../../test/harness/chat-page.ts';
 import { launchChromium } from '../../../test/harness/chromium.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
+import { newUser, password } from './users.ts';
 
 interface ScrollMeasurement {
   readonly seconds: number;
@@ -22,7 +23,6 @@ export interface ScrollFigures extends ScrollMeasurement {
   readonly openMs: number;
 }
 
-const password = 'a password to scroll by';
 const inFlight = 256;
 const giveUpMs = 60_000;
 /** Like a mouse wheel, turned slightly faster than by a person. */
@@ -55,7 +55,7 @@ export async function measureScroll(
   messages: number,
   seconds: number,
 ): Promise<ScrollFigures> {
-  const [ann, ben] = await Promise.all([openClient(cluster, 'ann'), openClient(cluster, 'ben')]);
+  const [ann, ben] = await Promise.all([newUser(cluster, 'ann'), newUser(cluster, 'ben')]);
   await write(ann, messages);
   await Promise.all([ann.close(), ben.close()]);
   const browser = await launchChromium(chromium);
@@ -109,14 +109,6 @@ async function turnWheel(page: Page, seconds: number, pixels: number): Promise<v
 async function lastShown(page: Page): Promise<number> {
   const text = await page.getByRole('article').last().textContent();
   return Number(/message (\d+) of/.exec(text ?? '')?.[1] ?? 0);
-}
-
-async function openClient(cluster: RealCluster, name: string): Promise<Client> {
-  const client = connect({ nodes: cluster.httpAddresses, giveUpMs });
-  for (const outcome of [await client.register(name, password), await client.login(name, password)]) {
-    if (outcome.kind !== 'receipt') throw new Error(`${name}: ${outcome.text}`);
-  }
-  return client;
 }
 
 /** Of various lengths, like real messages. */
