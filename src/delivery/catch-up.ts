@@ -21,8 +21,11 @@ import type { SharedReads, SharedStream } from './shared-reads.ts';
 /** Records held at once over all streams; at least one for each. */
 const heldRecords = 512;
 const pageRecordsMax = 64;
-/** Groups with more than `each` missed messages are skipped if their sum is above `together`. Delivering fewer is cheaper than reloading. */
-export const maxUnskipped = { each: 100, together: 1_000 };
+/**
+ * Groups with more than `each` missed messages are skipped if their sum is above `together`. Delivering fewer is cheaper than reloading.
+ * If many groups remain, the rule applies to them again with `eachOfMany`.
+ */
+export const maxUnskipped = { each: 100, eachOfMany: 10, together: 1_000 };
 
 export type SkipListener = (conversation: ConversationId) => void;
 
@@ -86,7 +89,7 @@ export async function* readMissed(
   const messages = messageFeeds(ports, account, start);
   let wanted = [...messages, ...amendmentFeeds(ports, account, amendedAfter)];
   if (onSkipped !== undefined) {
-    const long = await longBacklogs(ports, messages);
+    const long = await feedsToSkip(ports, messages);
     const skipped = new Set(long.map(({ source }) => source.conversation));
     for (const id of skipped) onSkipped(id);
     wanted = [
@@ -127,15 +130,30 @@ interface Wanted {
   readonly after: number | null;
 }
 
-/** The feeds to skip. Direct conversations are never skipped, since their senders are told of each delivery. */
-async function longBacklogs(ports: CatchUpPorts, feeds: readonly Wanted[]): Promise<readonly Wanted[]> {
-  const { each, together } = maxUnskipped;
+/** Direct conversations are never skipped, since their senders are told of each delivery. */
+async function feedsToSkip(ports: CatchUpPorts, feeds: readonly Wanted[]): Promise<readonly Wanted[]> {
+  const { each, eachOfMany, together } = maxUnskipped;
+  const groups = feeds.filter(
+    ({ source }) => ports.view.conversation(source.conversation)?.kind !== 'direct',
+  );
+  const busiest = new Set(await longBacklogs(ports, groups, each));
+  const others = groups.filter((feed) => !busiest.has(feed));
+  // Counting reads the store, which a crowd that fails over must not do needlessly.
+  if (others.length * each <= together) return [...busiest];
+  return [...busiest, ...(await longBacklogs(ports, others, eachOfMany))];
+}
+
+async function longBacklogs(
+  ports: CatchUpPorts,
+  feeds: readonly Wanted[],
+  each: number,
+): Promise<readonly Wanted[]> {
+  const { together } = maxUnskipped;
   const long: Wanted[] = [];
   let missed = 0;
   for (const feed of feeds) {
     const { source, first, after } = feed;
-    const isDirect = ports.view.conversation(source.conversation)?.kind === 'direct';
-    if (isDirect || !(await hasMoreThan(ports, feed, each))) continue;
+    if (!(await hasMoreThan(ports, feed, each))) continue;
     long.push(feed);
     if (missed > together) continue;
     const behind = after === null ? source.first() : await firstAfter(ports, source, after);

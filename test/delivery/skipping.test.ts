@@ -5,7 +5,9 @@ import type { Sink } from '../../src/delivery/ports.ts';
 import { textTo } from '../chat/support/world.ts';
 import { World } from './support/outbox-world.ts';
 
-const { each, together } = maxUnskipped;
+const { each, eachOfMany, together } = maxUnskipped;
+const many = Array.from({ length: together / each }, (_, at) => `group${at}`);
+const inMany = (count: number) => Object.fromEntries(many.map((name) => [`#${name}`, count]));
 
 function write(world: World, counts: Readonly<Record<string, number>>): void {
   for (const [to, count] of Object.entries(counts)) {
@@ -40,10 +42,25 @@ for (const [what, written, changes] of [
     { '#team': together - each, '#lobby': each + 1 },
     { '#team': 1, '#lobby': 1, skipped: 2 },
   ],
+  ['many groups at the limit are delivered', { ...inMany(each), '#team': eachOfMany }, {}],
+  [
+    'many moderate backlogs count together',
+    { ...inMany(each), '#team': eachOfMany + 1, '#lobby': eachOfMany, bob: each },
+    { ...inMany(1), '#team': 1, skipped: many.length + 1 },
+  ],
+  [
+    'a busy group does not count towards the moderate ones',
+    { ...inMany(eachOfMany + 1), '#team': together + 1, '#lobby': each },
+    { '#team': 1, skipped: 1 },
+  ],
 ] as const) {
   t.test(`skipping: ${what}`, async (t) => {
     const world = new World();
-    write(world, { '#team': 3, '#lobby': 3, bob: 3 });
+    for (const name of many) {
+      for (const account of world.accounts)
+        world.append(account, { kind: 'join-group', name, seen: null, create: true, passwordHash: null });
+    }
+    write(world, { ...inMany(3), '#team': 3, '#lobby': 3, bob: 3 });
     const { index } = world.engine;
     write(world, written);
     const starts: Start[] = [

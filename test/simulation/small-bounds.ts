@@ -33,6 +33,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
     heldRecords: few,
     pageRecordsMax: few,
     'maxUnskipped.each': [1, 2],
+    'maxUnskipped.eachOfMany': [1, 1],
     'maxUnskipped.together': few,
   },
   'src/delivery/cursors.ts': { batchCursors: few },
