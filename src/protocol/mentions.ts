@@ -10,9 +10,11 @@ const joined = String.raw`\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\u
 const letter = String.raw`[\p{L}\p{M}\p{N}]`;
 /** With its full-width and small forms. */
 const at = '[@＠﹫]';
+/** The start of a profile's link without a scheme: `example.org/@ann`. */
+const site = String.raw`(?:^|[\s(<"'])[\w.-]{1,64}\.[A-Za-z]{2,24}/`;
 
 /** Pattern source for the `@` of a mention. After a word of a script with spaces, it belongs to an email address: `joe@example.org`. */
-export const mentionSign = `${at}(?<!(?:${at}|(?![${joined}])${letter}_*).)`;
+export const mentionSign = `${at}(?<!(?:${at}|${site}|(?![${joined}])${letter}_*).)`;
 /** Pattern source for the characters that begin with a name. Leaves room for decomposed accents, and for what ends the name. */
 export const mentionWord = String.raw`[\p{L}\p{M}\p{N}._-]{1,${2 * limits.nameMaxChars}}`;
 

@@ -133,6 +133,8 @@ t.test('mentions: are whole names outside code and addresses', async (t) => {
     '@ann.lee, @ann': [long, short],
     '@ann/@ann.lee': [short, long],
     'https://example.org/?to=@all иван@ann joe_@ann': [],
+    '@ann.lee/@ann': [long, short],
+    'example.org/@ann (www.example.org/@all)': [],
     'ann: look': [short],
     '交给＠ann处理': [short],
     '@anna x@ann `@ann` https://example.org/@ann': [],
