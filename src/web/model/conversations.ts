@@ -6,6 +6,9 @@ import { deletedAccountName } from '../../protocol/requests.ts';
 import { appendReceived, emptyWindow, type MessageWindow, newestWindow } from './message-window.ts';
 import { countReply } from './threads.ts';
 
+/** Sorts `sprint-2` before `sprint-10`. */
+export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
+
 export interface Progress {
   readonly delivered: number;
   readonly read: number;
@@ -79,7 +82,7 @@ export function newConversation(address: string, id = `to:${address}`): Conversa
 /** Latest first, then unused ones by name. */
 export function sortConversations(conversations: Conversations): readonly Conversation[] {
   return [...conversations.values()].sort(
-    (a, b) => b.lastIndex - a.lastIndex || a.name.localeCompare(b.name),
+    (a, b) => b.lastIndex - a.lastIndex || compareNames(a.name, b.name),
   );
 }
 

@@ -1,7 +1,7 @@
 /** The list of conversations as the sidebar shows it. */
 
 import type { Conversation, Conversations } from './conversations.ts';
-import { isPersonal, sortConversations } from './conversations.ts';
+import { compareNames, isPersonal, sortConversations } from './conversations.ts';
 
 export interface Section {
   readonly key: string;
@@ -32,7 +32,7 @@ export function listSections(conversations: Conversations, openId: string | null
 
 export function sectionNames(conversations: Conversations): readonly string[] {
   const names = new Set([...conversations.values()].map(({ preferences }) => preferences.section));
-  return [...names].filter((name) => name !== '').sort((a, b) => a.localeCompare(b));
+  return [...names].filter((name) => name !== '').sort(compareNames);
 }
 
 /** Until its next message. */
@@ -48,5 +48,5 @@ function sectionKeyOf(conversation: Conversation): string {
 }
 
 function byName(a: Conversation, b: Conversation): number {
-  return Number(b.kind === 'lobby') - Number(a.kind === 'lobby') || a.name.localeCompare(b.name);
+  return Number(b.kind === 'lobby') - Number(a.kind === 'lobby') || compareNames(a.name, b.name);
 }

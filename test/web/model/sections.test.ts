@@ -19,8 +19,8 @@ function listOf(chosen: Readonly<Record<string, Partial<Preferences>>>) {
 
 t.test('sections: favourites, own sections, groups by name, people by their latest message', async (t) => {
   const list = listOf({
-    '#a': {},
-    '#b': {},
+    '#a2': {},
+    '#a10': {},
     '#c': { section: 'Work' },
     '#d': { section: 'Old', favourite: true },
     bob: { hiddenAt: 3 },
@@ -31,7 +31,7 @@ t.test('sections: favourites, own sections, groups by name, people by their late
     listSections(list, openId).map(
       ({ key, conversations }) => `${key} ${conversations.map(({ name }) => name)}`,
     );
-  t.same(shown(null), ['favourites: #d', 'custom:Work #c', 'groups: #lobby,#a,#b', 'people: cy,bob']);
+  t.same(shown(null), ['favourites: #d', 'custom:Work #c', 'groups: #lobby,#a2,#a10', 'people: cy,bob']);
   t.equal(shown('dan').at(-1), 'people: dan,cy,bob', 'a hidden conversation is listed while it is open');
 });
 

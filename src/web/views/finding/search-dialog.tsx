@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useId, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { isStored, sortConversations } from '../../model/conversations.ts';
+import { compareNames, isStored, sortConversations } from '../../model/conversations.ts';
 import { isCharacter, isComposing } from '../../model/keys.ts';
 import type { SearchForm } from '../../model/search-query.ts';
 import { emptySearch, toFindRequest } from '../../model/search-query.ts';
@@ -165,7 +165,7 @@ function AuthorFilter({
           ({ name, displayName }) =>
             [name, displayName === undefined ? name : `${displayName} (@${name})`] as const,
         )
-        .sort((a, b) => a[1].localeCompare(b[1])),
+        .sort((a, b) => compareNames(a[1], b[1])),
     [people, isLargeTeam],
   );
   if (!isLargeTeam)
