@@ -20,6 +20,7 @@ export const programs = {
   hasher: 'src/gateway/secrets/hasher-child.ts',
   'search-index': 'src/search/index-child.ts',
   'bench-load': 'scripts/support/bench/load-child.ts',
+  'bench-flood': 'scripts/support/bench/flood-child.ts',
   'bench-crowd': 'scripts/support/bench/crowd-child.ts',
 } as const;
 export type ProgramName = keyof typeof programs;

@@ -1,15 +1,17 @@
 /** A bot on the leader writes to a group in a loop, and the members read on a follower: how late are the messages of a person? */
+import { type ChildProcess, fork } from 'node:child_process';
 import { assert } from '../../../src/base/assert.ts';
+import { findProgram } from '../../../src/base/package-files.ts';
 import type { Client } from '../../../src/client/index.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { until } from '../../../test/harness/until.ts';
-import { keepAcknowledging, LightReader } from './light-reader.ts';
+import type { FloodOrder, FloodReport } from './flood-child.ts';
+import { countDisconnected, deliveryTimeoutMs, keepAcknowledging, LightReader } from './light-reader.ts';
 import { groupMembers, type Person, populate } from './population.ts';
 import { newUser } from './users.ts';
 
 const flooded = 'everybody';
 const probeEveryMs = 200;
-const timeoutMs = 300_000;
 
 export interface FloodPlan {
   readonly members: number;
@@ -21,8 +23,11 @@ export interface FloodPlan {
 interface Scene {
   readonly bot: Client;
   readonly person: Client;
+  /** Of the observers and the outsider. */
   readonly readers: readonly LightReader[];
-  /** The first member of each small group. Only their frames, and the outsider's, are searched for probes. */
+  /** Holds all other readers. */
+  readonly child: ChildProcess;
+  /** The first member of each small group. */
   readonly observers: readonly Person[];
   readonly probes: Probes;
 }
@@ -50,29 +55,41 @@ export async function measureFlood(cluster: RealCluster, plan: FloodPlan) {
   await cluster.converged();
   const { host, httpPort: port } = cluster.node(((await cluster.leader()).id % cluster.nodes.length) + 1);
   const probes = new Probes();
-  const readers = [await LightReader.open({ host, port }, outsider.session, (frame) => probes.find(frame))];
-  for (let from = 0; from < people.length; from += groupMembers) {
-    const opened = people
-      .slice(from, from + groupMembers)
-      .map(({ session }, at) =>
-        LightReader.open({ host, port }, session, (frame) => at === 0 && probes.find(frame)),
-      );
-    readers.push(...(await Promise.all(opened)));
-  }
-  const closeReaders = keepAcknowledging(readers);
+  const node = { host, port };
+  const readers: LightReader[] = [];
+  const { path, flags } = findProgram('bench-flood');
+  const child = fork(path, { execArgv: [...flags] });
+  const closeReaders = keepAcknowledging(readers, plan.members);
   try {
+    const sessions = people.filter((_, at) => at % groupMembers !== 0).map(({ session }) => session);
+    await ask(child, { kind: 'connect', node, sessions });
+    // A round reaches the newest connections last.
+    for (const { session } of [outsider, ...observers])
+      readers.push(await LightReader.open(node, session, (frame) => probes.find(frame)));
     const rows = [];
     for (const inFlight of plan.inFlight)
-      rows.push(await measureOnce({ bot, person, readers, observers, probes }, plan, inFlight));
+      rows.push(await measureOnce({ bot, person, readers, child, observers, probes }, plan, inFlight));
     return rows;
   } finally {
     closeReaders();
+    child.kill('SIGKILL');
     await Promise.all([bot.close(), person.close()]);
   }
 }
 
+function ask(child: ChildProcess, order: FloodOrder): Promise<FloodReport> {
+  return new Promise((resolve, reject) => {
+    const fail = (): void => reject(new Error('The process of the readers has ended.'));
+    child.once('exit', fail).once('message', (report) => {
+      child.off('exit', fail);
+      resolve(report as FloodReport);
+    });
+    child.send(order, (error) => error && fail());
+  });
+}
+
 async function measureOnce(scene: Scene, plan: FloodPlan, inFlight: number) {
-  const { bot, person, readers, observers, probes } = scene;
+  const { bot, person, readers, child, observers, probes } = scene;
   let count = 0;
   const probe = (): void => {
     const observer = observers[count++ % observers.length];
@@ -88,14 +105,13 @@ async function measureOnce(scene: Scene, plan: FloodPlan, inFlight: number) {
   probe();
   const last = await person.send('#lobby', 'the end');
   if (last.kind !== 'receipt') throw new Error(last.text);
-  await until('every reader has the last message', timeoutMs, () =>
-    readers.every(({ index, isOpen }) => !isOpen || index >= last.value.index),
-  );
-  const disconnected = readers.filter(({ isOpen }) => !isOpen).length;
+  const { index } = last.value;
+  const report = await ask(child, { kind: 'await', index });
+  const disconnected = report.disconnected + (await countDisconnected(readers, index));
   if (disconnected > 0)
     throw new Error(`${disconnected} readers were disconnected with ${inFlight} in flight.`);
   const perSecond = Math.round((1_000 * counts.confirmed) / (performance.now() - startMs));
-  await until('every message of the person has arrived', timeoutMs, () => probes.missing === 0);
+  await until('every message of the person has arrived', deliveryTimeoutMs, () => probes.missing === 0);
   return { inFlight, ...counts, perSecond, ...probes.takeLongest() };
 }
 

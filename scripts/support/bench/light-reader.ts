@@ -3,8 +3,10 @@ import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import type { ServerAddress, Session } from '../../../src/client/index.ts';
 import { timings } from '../../../src/client/timings.ts';
+import { until } from '../../../test/harness/until.ts';
 
 const acknowledgeMs = 100;
+export const deliveryTimeoutMs = 300_000;
 
 export class LightReader {
   readonly #socket: WebSocket;
@@ -64,17 +66,28 @@ export class LightReader {
 }
 
 /** As often as real clients do. Returns a function that closes the readers. */
-export function keepAcknowledging(readers: readonly LightReader[]): () => void {
+export function keepAcknowledging(
+  readers: readonly LightReader[],
+  readersOnNode = readers.length,
+): () => void {
   const timer = setInterval(
     () => {
       for (const reader of readers) reader.acknowledge();
     },
-    acknowledgeMs + readers.length * timings.perConnectionMs.slack,
+    acknowledgeMs + readersOnNode * timings.perConnectionMs.slack,
   );
   return () => {
     clearInterval(timer);
     for (const reader of readers) reader.close();
   };
+}
+
+/** Resolves when all connected readers have the message with the log index `last`. */
+export async function countDisconnected(readers: readonly LightReader[], last: number): Promise<number> {
+  await until('every reader has the last message', deliveryTimeoutMs, () =>
+    readers.every(({ index, isOpen }) => !isOpen || index >= last),
+  );
+  return readers.filter(({ isOpen }) => !isOpen).length;
 }
 
 /** Parses the number after the last `key` in the frame; 0 without one. */
