@@ -1,4 +1,5 @@
 /** Holds the readers of a flood whose delays are not measured. Thousands of busy sockets hold up a process's timers for seconds. */
+import '../../../src/cli/program/require-node.ts';
 import type { ServerAddress, Session } from '../../../src/client/index.ts';
 import { countDisconnected, keepAcknowledging, LightReader } from './light-reader.ts';
 
