@@ -366,8 +366,11 @@ export class Client extends ClientRequests {
     if (next !== null) this.#wake(next);
     if (this.#acknowledger.flushAtMs !== null) this.#wake(this.#acknowledger.flushAtMs);
     const again = this.#queue.nextRetryMs();
-    // This method visits every request, so the retries of a long queue are gathered.
-    const pauseMs = Math.min(timings.busyCheckMs, Math.floor(this.#queue.size / timings.requestsPerPauseMs));
+    // Each pass scans the whole queue, so a long queue retries in batches.
+    const pauseMs = Math.min(
+      timings.busyCheckMs,
+      Math.floor(this.#queue.size * timings.retryPausePerRequestMs),
+    );
     if (again !== null && this.#connector.isReady) this.#wake(Math.max(again, now + pauseMs));
   }
 }

@@ -28,8 +28,8 @@ export const timings = {
   silentMs: 5_000,
   /** Interval of checks while requests are unanswered. */
   busyCheckMs: 50,
-  /** Rounds of retries are a millisecond apart for every so many unanswered requests. */
-  requestsPerPauseMs: 32,
+  /** Minimum pause between passes of retries, per unanswered request; at most `busyCheckMs` in total. */
+  retryPausePerRequestMs: 1 / 32,
   /** A check that runs later than this was held up in this process, so silence proves nothing. */
   lateMs: 50,
   /** How long a node may know no leader before the client tries another one, with and without an unanswered request. */

@@ -138,7 +138,7 @@ async function feedsToSkip(ports: CatchUpPorts, feeds: readonly Wanted[]): Promi
   );
   const busiest = new Set(await longBacklogs(ports, groups, each));
   const others = groups.filter((feed) => !busiest.has(feed));
-  // Counting reads the store, which a crowd that fails over must not do needlessly.
+  // A few groups are not worth the extra store reads, which every client would cause after a failover.
   if (others.length * each <= together) return [...busiest];
   return [...busiest, ...(await longBacklogs(ports, others, eachOfMany))];
 }

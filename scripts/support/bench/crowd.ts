@@ -1,6 +1,5 @@
 /** Many people on one node over TLS: its memory, the time from sender to readers, and their return after the node is killed or stopped. */
 import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -13,6 +12,7 @@ import { keyFiles } from '../../../src/tls/key-directory.ts';
 import { quantile } from '../../../test/harness/drill/outages.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { until } from '../../../test/harness/until.ts';
+import { askChild } from './ask-child.ts';
 import type { CrowdOrder, CrowdReport } from './crowd-child.ts';
 import { cpuOf, memoryOf } from './footprint.ts';
 import { groupMembers, type Person, populate } from './population.ts';
@@ -268,12 +268,12 @@ class Crowd {
       const child = fork(path, { execArgv: [...flags, ...collectorFlags] });
       this.#children.push(child);
       const share = people.slice(from, to);
-      await askChild(child, { kind: 'connect', node: { host, port }, publicKey, people: share, browsers });
+      await askClients(child, { kind: 'connect', node: { host, port }, publicKey, people: share, browsers });
     }
   }
 
   async ask(order: CrowdOrder): Promise<CrowdReport[]> {
-    const reports = await Promise.all(this.#children.map((child) => askChild(child, order)));
+    const reports = await Promise.all(this.#children.map((child) => askClients(child, order)));
     for (const { latenciesMs } of reports) this.#latenciesMs.push(latenciesMs);
     return reports;
   }
@@ -284,7 +284,7 @@ class Crowd {
   }
 
   async askSample(order: CrowdOrder): Promise<void> {
-    await Promise.all(this.#children.slice(0, 1).map((child) => askChild(child, order)));
+    await Promise.all(this.#children.slice(0, 1).map((child) => askClients(child, order)));
   }
 
   async countOn(node: number): Promise<number> {
@@ -300,11 +300,9 @@ class Crowd {
   }
 }
 
-async function askChild(child: ChildProcess, order: CrowdOrder): Promise<CrowdReport> {
-  child.send(order);
+async function askClients(child: ChildProcess, order: CrowdOrder): Promise<CrowdReport> {
   try {
-    const [report] = await once(child, 'message', { signal: AbortSignal.timeout(connectMs) });
-    return report as CrowdReport;
+    return await askChild<CrowdReport>(child, order, connectMs);
   } catch (cause) {
     throw new Error(
       `the clients did not ${order.kind} in time: is the machine busy, or ulimit -n below ${3 * peoplePerProcess}?`,

@@ -1,7 +1,7 @@
 /** Holds the readers of a flood whose delays are not measured. Thousands of busy sockets hold up a process's timers for seconds. */
 import '../../../src/cli/program/require-node.ts';
 import type { ServerAddress, Session } from '../../../src/client/index.ts';
-import { countDisconnected, keepAcknowledging, LightReader } from './light-reader.ts';
+import { awaitDelivery, keepAcknowledging, LightReader } from './light-reader.ts';
 
 export type FloodOrder =
   | { readonly kind: 'connect'; readonly node: ServerAddress; readonly sessions: readonly Session[] }
@@ -20,7 +20,7 @@ const readers: LightReader[] = [];
 process.on('disconnect', () => process.exit(0));
 process.on('message', async (order: FloodOrder) => {
   if (order.kind === 'connect') await connectAll(order.node, order.sessions);
-  const disconnected = await countDisconnected(readers, order.kind === 'await' ? order.index : 0);
+  const disconnected = await awaitDelivery(readers, order.kind === 'await' ? order.index : 0);
   process.send?.({ disconnected } satisfies FloodReport);
 });
 

@@ -5,8 +5,9 @@ import { findProgram } from '../../../src/base/package-files.ts';
 import type { Client } from '../../../src/client/index.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { until } from '../../../test/harness/until.ts';
+import { askChild } from './ask-child.ts';
 import type { FloodOrder, FloodReport } from './flood-child.ts';
-import { countDisconnected, deliveryTimeoutMs, keepAcknowledging, LightReader } from './light-reader.ts';
+import { awaitDelivery, deliveryTimeoutMs, keepAcknowledging, LightReader } from './light-reader.ts';
 import { groupMembers, type Person, populate } from './population.ts';
 import { newUser } from './users.ts';
 
@@ -63,7 +64,7 @@ export async function measureFlood(cluster: RealCluster, plan: FloodPlan) {
   try {
     const sessions = people.filter((_, at) => at % groupMembers !== 0).map(({ session }) => session);
     await ask(child, { kind: 'connect', node, sessions });
-    // A round reaches the newest connections last.
+    // The node serves its newest connections last, so these see the longest delays.
     for (const { session } of [outsider, ...observers])
       readers.push(await LightReader.open(node, session, (frame) => probes.find(frame)));
     const rows = [];
@@ -78,14 +79,7 @@ export async function measureFlood(cluster: RealCluster, plan: FloodPlan) {
 }
 
 function ask(child: ChildProcess, order: FloodOrder): Promise<FloodReport> {
-  return new Promise((resolve, reject) => {
-    const fail = (): void => reject(new Error('The process of the readers has ended.'));
-    child.once('exit', fail).once('message', (report) => {
-      child.off('exit', fail);
-      resolve(report as FloodReport);
-    });
-    child.send(order, (error) => error && fail());
-  });
+  return askChild(child, order, deliveryTimeoutMs);
 }
 
 async function measureOnce(scene: Scene, plan: FloodPlan, inFlight: number) {
@@ -107,7 +101,7 @@ async function measureOnce(scene: Scene, plan: FloodPlan, inFlight: number) {
   if (last.kind !== 'receipt') throw new Error(last.text);
   const { index } = last.value;
   const report = await ask(child, { kind: 'await', index });
-  const disconnected = report.disconnected + (await countDisconnected(readers, index));
+  const disconnected = report.disconnected + (await awaitDelivery(readers, index));
   if (disconnected > 0)
     throw new Error(`${disconnected} readers were disconnected with ${inFlight} in flight.`);
   const perSecond = Math.round((1_000 * counts.confirmed) / (performance.now() - startMs));

@@ -82,8 +82,8 @@ export function keepAcknowledging(
   };
 }
 
-/** Resolves when all connected readers have the message with the log index `last`. */
-export async function countDisconnected(readers: readonly LightReader[], last: number): Promise<number> {
+/** Waits until all connected readers have the message with the log index `last`. Returns the number of disconnected ones. */
+export async function awaitDelivery(readers: readonly LightReader[], last: number): Promise<number> {
   await until('every reader has the last message', deliveryTimeoutMs, () =>
     readers.every(({ index, isOpen }) => !isOpen || index >= last),
   );

@@ -34,7 +34,7 @@ export class NativeOutput implements Sink {
   readonly #dependencies: NativeDependencies;
   readonly #connection: Connection;
   readonly #load = new LoadNotice();
-  /** The last author that the next write describes. */
+  /** The author of the last `person` event that was queued since the previous flush. */
   #describedAuthor: AccountId | null = null;
 
   constructor(writer: FrameWriter, dependencies: NativeDependencies, connection: Connection) {
