@@ -15,13 +15,14 @@ import type { DeliveryView } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 import type { Subscriber } from './subscriber.ts';
 import { SupersedingList } from './superseding-list.ts';
+import { weightOf } from './weight.ts';
 
 /** Minimum number of readers on the node, and of members in the conversation. `notices`: the events of a slow round. */
 export const crowdReaders = { notices: 512, messages: 2_048 };
 export type CrowdSizes = typeof crowdReaders;
 /** Further events are not deferred. */
 export const maxDeferredEvents = 4_096;
-/** Events of a fast round; about one window of an outbox. Further ones wait for later rounds if they have `crowdReaders.messages` readers. */
+/** Weight of a fast round; about one window of an outbox. Further events wait for later rounds if they have `crowdReaders.messages` readers. */
 export const urgentPerRound = 256;
 /** With more events the round is fast, so that it makes room before the limit is reached. */
 export const maxSlowEvents = 256;
@@ -29,16 +30,14 @@ export const maxSlowEvents = 256;
 export const peoplePerRound = 100;
 /** A loop over readers ends its turn when `handed` has grown by this much. */
 export const handedPerTurn = 8_192;
-/** A long text counts as one more event for every so many characters. Otherwise a round fills the node's write queue. */
-const charactersPerEvent = 256;
 /** A step of a round ends after so many readers that got an event, or so many in all. A slow round pauses between steps. */
 const roundStep = { served: 32, visited: 256, pauseMs: 32 };
 
 type PersonChange = StateChange & { readonly what: 'person' };
 
 interface DeferredEvent {
-  /** Only its length is used; see `charactersPerEvent`. */
-  readonly text?: string;
+  /** One if absent. */
+  readonly weight?: number;
   concerns(reader: Membership): boolean;
   deliver(reader: Subscriber, isSuperseded: boolean): void;
 }
@@ -66,19 +65,23 @@ export class DeferredEvents {
     this.#clock = clock;
   }
 
-  /** Counts the work of `deliverTo` and `deferGroupEvent`, in events for a reader. */
+  /** Counts the work of `deliverTo` and `deferGroupEvent`, as the weight of the events for each reader. */
   get handed(): number {
     return this.#handed;
   }
 
   /** Urgent events that wait for later rounds. */
   get waiting(): number {
-    return Math.max(0, this.#urgent.length - urgentPerRound);
+    return this.#urgent.length - this.#urgent.countToReach(urgentPerRound);
   }
 
-  /** Urgent events of the conversation, in any round. */
-  countOf(conversation: ConversationId): number {
-    return this.#urgent.countOf(conversation);
+  get waitingWeight(): number {
+    return Math.max(0, this.#urgent.weight - urgentPerRound);
+  }
+
+  /** Of the urgent events of the conversation, in any round. */
+  weightIn(conversation: ConversationId): number {
+    return this.#urgent.weightIn(conversation);
   }
 
   subscribe(reader: Subscriber): void {
@@ -107,7 +110,7 @@ export class DeferredEvents {
 
   /** Stores the readers with the event, since the group may change or be deleted before delivery. False if it is not deferred. */
   deferGroupEvent(event: GroupEvent, readers: readonly Subscriber[], least: CrowdSizes): boolean {
-    const isFull = this.#urgent.length >= urgentPerRound || this.#events.length >= maxDeferredEvents;
+    const isFull = this.#urgent.weight >= urgentPerRound || this.#events.length >= maxDeferredEvents;
     if (isFull || readers.length < least.messages) return false;
     const accounts = new Set(readers.map(({ account }) => account));
     this.#handed += readers.length;
@@ -132,7 +135,7 @@ export class DeferredEvents {
     for (const { event, isSuperseded } of unseen) {
       if (!event.concerns(membership)) continue;
       isServed = true;
-      this.#handed += Math.floor((event.text?.length ?? 0) / charactersPerEvent);
+      this.#handed += (event.weight ?? 1) - 1;
       event.deliver(reader, isSuperseded);
     }
     return isServed;
@@ -146,11 +149,11 @@ export class DeferredEvents {
   }
 
   #deferMessage(event: MessageEvent, least: CrowdSizes): AccountId | null {
-    const { conversation: id, sequence, from, body } = event.message;
+    const { conversation: id, sequence, from } = event.message;
     if (!this.#takesUrgent(id, least)) return null;
     const push = messagePushOf(this.#view, event);
     this.#addUrgent(event, {
-      text: body.kind === 'text' ? body.text : '',
+      weight: weightOf(event),
       concerns: (reader) => reader.isIn(id, sequence),
       deliver: (reader) => reader.message(push),
     });
@@ -164,7 +167,7 @@ export class DeferredEvents {
     const push = livePushOf(this.#view, event);
     if (push === null) return null;
     const deferred: DeferredEvent = {
-      text: change.kind === 'text' ? change.text : '',
+      weight: weightOf(event),
       concerns: (reader) => reader.isIn(id),
       deliver: (reader) => reader.amended(push),
     };
@@ -199,7 +202,7 @@ export class DeferredEvents {
   }
 
   #takesUrgent(id: ConversationId, least: CrowdSizes): boolean {
-    return this.#isCrowded(id, (this.#urgent.length < urgentPerRound ? least : crowdReaders).messages);
+    return this.#isCrowded(id, (this.#urgent.weight < urgentPerRound ? least : crowdReaders).messages);
   }
 
   /** Whether the node has at least so many readers, and the conversation so many members. */
@@ -221,7 +224,7 @@ export class DeferredEvents {
 
   /** The number of the first event that this round does not deliver. Never decreases. */
   get #roundLimit(): number {
-    return this.#urgentNumbers[urgentPerRound] ?? this.#events.end;
+    return this.#urgentNumbers[this.#urgent.countToReach(urgentPerRound)] ?? this.#events.end;
   }
 
   #beginRound(): void {
@@ -237,13 +240,14 @@ export class DeferredEvents {
 
   #step(readers: Iterator<Subscriber>, end: number): void {
     const mostHanded = this.#handed + handedPerTurn;
+    const limit = this.#roundLimit;
     for (let served = 0, visited = 0; served < roundStep.served && visited < roundStep.visited; visited++) {
       const next = readers.next();
       if (next.done) {
         this.#endRound(end);
         return;
       }
-      if (this.deliverTo(next.value, this.#roundLimit)) served++;
+      if (this.deliverTo(next.value, limit)) served++;
       if (this.#handed >= mostHanded) break;
     }
     this.#scheduleStep(readers, end);

@@ -7,7 +7,7 @@ import type { ChatEvent, ConversationId } from '../chat/vocabulary/types.ts';
 import { conversationOf } from './event-queue.ts';
 import type { Subscriber } from './subscriber.ts';
 
-/** A conversation is flooded if more than `events` wait in total, and it has more than `deliveries` outstanding. */
+/** A conversation is flooded if more than `events` wait in total, and it has more than `deliveries` outstanding, both by weight. */
 export const maxQueued = { events: 64, deliveries: 256 };
 /** A conversation's outboxes are checked once in so many messages, and once in so many amendments. */
 export const sampleEvery = 64;
@@ -21,7 +21,7 @@ export const sampleLifetimeMs = 10_000;
 export const maxFloods = 64;
 
 export interface FloodPorts {
-  /** See `Hub.waiting`. */
+  /** The weight of the events that `Hub.waiting` counts. */
   readonly waiting: () => number;
   readonly undeliveredIn: (conversation: ConversationId) => number;
   readonly readersOf: (
@@ -75,8 +75,8 @@ export class Floods {
 
   #fillsQueue(conversation: ConversationId): boolean {
     const { waiting, undeliveredIn, readersOf } = this.#ports;
-    const count = waiting() > maxQueued.events ? undeliveredIn(conversation) : 0;
-    return count > 0 && count * readersOf(conversation).length > maxQueued.deliveries;
+    const weight = waiting() > maxQueued.events ? undeliveredIn(conversation) : 0;
+    return weight > 0 && weight * readersOf(conversation).length > maxQueued.deliveries;
   }
 
   #fillsOutboxes(conversation: ConversationId): boolean {

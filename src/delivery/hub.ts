@@ -18,14 +18,15 @@ import { MemberSelection } from './member-selection.ts';
 import type { DeliveryView, Push } from './ports.ts';
 import { livePushOf, type MessageEvent, messagePushOf } from './present-form.ts';
 import type { Subscriber } from './subscriber.ts';
+import { weightOf } from './weight.ts';
 
 /** Subscribers served in one slice, which takes a few milliseconds. */
 export const sliceReaders = 256;
-/** Consecutive messages of one conversation that a slice delivers together. */
-const runMessages = 64;
+/** A slice delivers consecutive messages of one conversation together, until they have this weight. */
+export const runWeight = 64;
 /** Events that wait behind a large one. Beyond it every subscriber reads from the store. */
 export const waitingEvents = 10_000;
-/** Limits the deliveries of one turn to groups that fit in a slice. Further events are queued, so that `Floods` sees them. */
+/** Limits the weight that one turn delivers to groups that fit in a slice. Further events are queued, so that `Floods` sees them. */
 export const unslicedPerTurn = 4_096;
 /** Replaces `crowdReaders` for events that had to wait. Deferred events share a round, and so a write to each reader: the hub catches up. */
 const crowdWhenBehind = { notices: sliceReaders, messages: sliceReaders };
@@ -60,8 +61,8 @@ export class Hub {
     this.#audience = new Audience(view, new MemberSelection(this.#byAccount));
     this.#deferred = new DeferredEvents(view, turn, clock);
     this.floods = new Floods({
-      waiting: () => this.waiting,
-      undeliveredIn: (id) => this.#waiting.countOf(id) + this.#deferred.countOf(id),
+      waiting: () => this.#waiting.weight + this.#deferred.waitingWeight,
+      undeliveredIn: (id) => this.#waiting.weightIn(id) + this.#deferred.weightIn(id),
       readersOf: (id) => this.#audience.membersOf(id),
       clock,
     });
@@ -225,7 +226,7 @@ export class Hub {
     };
     if (message.to === null) {
       const readers = this.#audience.readersOf(message);
-      this.#unsliced += readers.length;
+      this.#unsliced += readers.length * weightOf(event);
       for (const reader of readers) deliver(reader);
       return;
     }
@@ -336,7 +337,8 @@ export class Hub {
   /** The message at `start` and those of the same conversation that follow it; empty if there is none. */
   #runFrom(start: number): readonly Push[] {
     const run: Push[] = [];
-    while (run.length < runMessages) {
+    const most = this.#waiting.countToReach(runWeight, start);
+    while (run.length < most) {
       const event = this.#waiting.at(start + run.length);
       if (event?.kind !== 'message') break;
       const { message } = event;

@@ -9,6 +9,7 @@ import {
 } from '../../src/delivery/deferred-events.ts';
 import { Outbox } from '../../src/delivery/outbox.ts';
 import type { AmendmentPush } from '../../src/delivery/ports.ts';
+import { bytesPerWeight } from '../../src/delivery/weight.ts';
 import { textOf, textTo } from '../chat/support/world.ts';
 import { group, World } from './support/outbox-world.ts';
 
@@ -307,14 +308,23 @@ t.test('deferred events: messages whose readers first need a whole flood take se
   t.equal(readers.cleo.indexOf('direct'), urgentPerRound);
 });
 
-t.test('deferred events: a turn of a round takes fewer long messages than short ones', async (t) => {
-  const isServedInTime = async (text: string): Promise<boolean> => {
-    const { world, ann, readers } = await announced(crowdReaders.messages);
+const weight = 16;
+const longText = 'ж'.repeat(((weight - 1) * bytesPerWeight) / 2);
+
+for (const what of ['messages', 'edits']) {
+  t.test(`deferred events: a round takes fewer long ${what}, and fewer are a flood`, async (t) => {
+    const { world, ann, message, readers } = await announced(crowdReaders.messages);
     await world.clock.advance(fastRoundMs);
-    for (let at = 0; at < urgentPerRound; at++) world.append(ann, textTo(group, text));
-    world.apply();
-    await world.clock.advance(fastRoundMs);
-    return readers.cleo.length > 0;
-  };
-  t.same([await isServedInTime('x'), await isServedInTime('x'.repeat(4_000))], [true, false]);
-});
+    const perRound = urgentPerRound / weight;
+    for (let at = 0; at < 2 * perRound; at++) {
+      const text = longText + at;
+      world.append(ann, what === 'edits' ? { kind: 'edit-message', message, text } : textTo(group, text));
+      world.apply();
+    }
+    t.same([world.hub.waiting, world.hub.floods.refresh()], [perRound, [message.conversation]]);
+    for (let ms = 0; ms < fastRoundMs && readers.cleo.length === 0; ms++) await world.clock.advance(1);
+    t.equal(readers.cleo.length, perRound);
+    await world.clock.advance(2 * fastRoundMs);
+    t.same([readers.cleo.length, world.hub.floods.refresh()], [2 * perRound, []]);
+  });
+}

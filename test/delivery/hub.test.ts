@@ -5,8 +5,9 @@ import type { Command } from '../../src/chat/commands/registry.ts';
 import type { ChatEvent, Message } from '../../src/chat/vocabulary/types.ts';
 import { handedPerTurn } from '../../src/delivery/deferred-events.ts';
 import { conversationOf } from '../../src/delivery/event-queue.ts';
-import { Hub, sliceReaders, unslicedPerTurn, waitingEvents } from '../../src/delivery/hub.ts';
+import { Hub, runWeight, sliceReaders, unslicedPerTurn, waitingEvents } from '../../src/delivery/hub.ts';
 import type { Subscriber } from '../../src/delivery/subscriber.ts';
+import { bytesPerWeight } from '../../src/delivery/weight.ts';
 import { textOf, textTo } from '../chat/support/world.ts';
 import { FakeCluster } from '../harness/fake-engine.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
@@ -341,3 +342,20 @@ t.test('hub: direct messages are a flood when many wait behind a large event', a
   publish(apply(1, textTo('user3', 'x')));
   t.same(hub.floods.refresh(), ['d:1:2']);
 });
+
+for (const [readers, turns, firstWeight] of [
+  [sliceReaders, 0, unslicedPerTurn],
+  [sliceReaders + 1, 1, sliceReaders * runWeight],
+] as const) {
+  t.test(`hub: a turn takes fewer long texts to ${readers} readers, and fewer are a flood`, async (t) => {
+    const weight = 16;
+    const { hub, heard, apply, publish, turn } = crowd(readers);
+    const texts = Array.from({ length: 32 }, (_, at) => 'x'.repeat((weight - 1) * bytesPerWeight) + at);
+    publish(texts.flatMap((text) => apply(1, textTo('#team', text))));
+    for (let at = 0; at < turns; at++) turn();
+    t.same([heard.flat().length, hub.floods.refresh().length], [firstWeight / weight, 1]);
+    while (turn() > 0);
+    t.ok(heard.every((lines) => lines.join() === texts.join()));
+    t.same(hub.floods.refresh(), []);
+  });
+}

@@ -4,10 +4,14 @@ import type { AccountId, ConversationId } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Presence } from '../../delivery/presence.ts';
 
-/** About 10 Gbit/s with messages of 200 bytes. */
+/** By weight; about 10 Gbit/s. */
 export const deliveriesPerMs = 4_000;
 /** An account may be this far ahead of the rate before its receipts wait. */
 export const burstMs = 50;
+/** Further ahead, an account is refused: late receipts do not slow down a program with many messages in flight. */
+export const maxAheadMs = 2_000;
+/** Bounds the time for which it is refused, since the readers are only estimated. */
+const maxCountedMs = 2 * maxAheadMs;
 /** Smaller conversations are not counted, which keeps the usual path fast. */
 export const minReaders = 256;
 
@@ -28,16 +32,21 @@ export class FanOutLimit {
   }
 
   /** Counts one message or amendment, and returns how long its receipt should wait. */
-  charge(account: AccountId, conversation: ConversationId, maxWaitMs: number): number {
+  charge(account: AccountId, conversation: ConversationId, weight: number): number {
     const readers = this.#readersAtMost(conversation);
     if (readers < minReaders) return 0;
     const nowMs = this.#ports.clock.monotonicMs();
     if (nowMs >= this.#allDoneAtMs) this.#doneAtMs.clear();
     const startMs = Math.max(nowMs, this.#doneAtMs.get(account) ?? 0);
-    const doneAtMs = Math.min(startMs + readers / deliveriesPerMs, nowMs + maxWaitMs);
+    const doneAtMs = Math.min(startMs + (readers * weight) / deliveriesPerMs, nowMs + maxCountedMs);
     this.#doneAtMs.set(account, doneAtMs);
     this.#allDoneAtMs = Math.max(this.#allDoneAtMs, doneAtMs);
     return Math.max(0, doneAtMs - nowMs - burstMs);
+  }
+
+  isFarAhead(account: AccountId): boolean {
+    const doneAtMs = this.#doneAtMs.get(account);
+    return doneAtMs !== undefined && doneAtMs - this.#ports.clock.monotonicMs() > maxAheadMs;
   }
 
   #readersAtMost(id: ConversationId): number {

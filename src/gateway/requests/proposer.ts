@@ -50,7 +50,7 @@ export class Proposer {
     return this.propose(context, command, numbering).then((outcome) =>
       outcome.kind === 'refused' && this.#lacksFormat(command)
         ? this.#refuseForFormat(context, command, numbering)
-        : this.#settle(context, outcome),
+        : this.#settle(context, command, outcome),
     );
   }
 
@@ -85,12 +85,17 @@ export class Proposer {
       : this.answer(context, command, numbering);
   }
 
-  #settle(context: ConnectionContext, outcome: Outcome<Result>): Reply | Promise<Reply> {
+  #settle(context: ConnectionContext, command: Command, outcome: Outcome<Result>): Reply | Promise<Reply> {
     const { counters, pacer } = this.#options;
     switch (outcome.kind) {
       case 'applied':
         counters.proposalsApplied += 1;
-        return pacer.delay(context.identity?.account, outcome.result, this.#replyOf(context, outcome.result));
+        return pacer.delay(
+          context.identity?.account,
+          command,
+          outcome.result,
+          this.#replyOf(context, outcome.result),
+        );
       case 'refused':
         counters.proposalsRefused += 1;
         return rejection(outcome.code);

@@ -1,13 +1,14 @@
 import { atMost, type Clock } from '../../base/clock.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import type { AccountId, ConversationId, Result } from '../../chat/vocabulary/types.ts';
+import { weightOfBody, weightOfText } from '../../delivery/weight.ts';
 import type { Reply } from '../../protocol/requests.ts';
 import type { FanOutLimit } from './fan-out-limit.ts';
 import type { SharedFloods } from './shared-floods.ts';
 
 /** The library waits this long, beyond the limit of an operation, before it repeats a request. */
 export const maxReceiptDelayMs = 2_000;
-/** More than a person writes or pastes during a flood. */
+/** By weight. More than a person writes or pastes during a flood. */
 export const maxOverdue = 256;
 
 const refusedKinds = new Set<Command['kind']>(['send', 'edit-message', 'delete-message', 'react']);
@@ -17,7 +18,7 @@ export class WriterPacer {
   readonly #floods: Pick<SharedFloods, 'endOf'>;
   readonly #limit: FanOutLimit;
   readonly #clock: Clock;
-  /** For each account, the receipts that were delayed by the full `maxReceiptDelayMs` in floods that still last. */
+  /** For each account, the weight of the messages whose receipts were delayed by the full `maxReceiptDelayMs` in floods that still last. */
   readonly #overdue = new Map<AccountId, number>();
 
   constructor(floods: Pick<SharedFloods, 'endOf'>, limit: FanOutLimit, clock: Clock) {
@@ -27,26 +28,38 @@ export class WriterPacer {
   }
 
   refuses(account: AccountId, command: Command): boolean {
-    return (this.#overdue.get(account) ?? 0) >= maxOverdue && refusedKinds.has(command.kind);
+    const isOverdue = (this.#overdue.get(account) ?? 0) >= maxOverdue;
+    return (isOverdue || this.#limit.isFarAhead(account)) && refusedKinds.has(command.kind);
   }
 
-  delay(account: AccountId | undefined, result: Result, reply: Reply): Reply | Promise<Reply> {
+  delay(
+    account: AccountId | undefined,
+    command: Command,
+    result: Result,
+    reply: Reply,
+  ): Reply | Promise<Reply> {
     const receipt = result.ok ? result.receipt : null;
     if (receipt?.kind !== 'sent' && receipt?.kind !== 'amended') return reply;
     const { conversation } = receipt;
-    const limitMs = account === undefined ? 0 : this.#limit.charge(account, conversation, maxReceiptDelayMs);
+    const weight = weightOfCommand(command);
+    const limitMs = account === undefined ? 0 : this.#limit.charge(account, conversation, weight);
     if (limitMs === 0 && this.#floods.endOf(conversation) === null) return reply;
-    return this.#wait(account, conversation, limitMs).then(() => reply);
+    return this.#wait(account, conversation, weight, Math.min(limitMs, maxReceiptDelayMs)).then(() => reply);
   }
 
-  async #wait(account: AccountId | undefined, conversation: ConversationId, limitMs: number): Promise<void> {
+  async #wait(
+    account: AccountId | undefined,
+    conversation: ConversationId,
+    weight: number,
+    limitMs: number,
+  ): Promise<void> {
     if (limitMs > 0) await new Promise<void>((resolve) => this.#clock.after(limitMs, resolve));
     const end = this.#floods.endOf(conversation);
     if (end === null) return;
     await atMost(this.#clock, maxReceiptDelayMs - limitMs, end);
     if (this.#floods.endOf(conversation) !== end || account === undefined) return;
-    this.#count(account, 1);
-    void end.then(() => this.#count(account, -1));
+    this.#count(account, weight);
+    void end.then(() => this.#count(account, -weight));
   }
 
   #count(account: AccountId, change: number): void {
@@ -54,4 +67,9 @@ export class WriterPacer {
     if (count === 0) this.#overdue.delete(account);
     else this.#overdue.set(account, count);
   }
+}
+
+function weightOfCommand(command: Command): number {
+  if (command.kind === 'send') return weightOfBody(command.body);
+  return command.kind === 'edit-message' ? weightOfText(command.text) : 1;
 }

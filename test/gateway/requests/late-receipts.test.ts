@@ -1,8 +1,9 @@
 import t from 'tap';
 import { maxQueued } from '../../../src/delivery/floods.ts';
 import { sliceReaders } from '../../../src/delivery/hub.ts';
+import { bytesPerWeight } from '../../../src/delivery/weight.ts';
 import { ConnectionContext } from '../../../src/gateway/connections/context.ts';
-import { burstMs, deliveriesPerMs } from '../../../src/gateway/requests/fan-out-limit.ts';
+import { burstMs, deliveriesPerMs, maxAheadMs } from '../../../src/gateway/requests/fan-out-limit.ts';
 import { announceMs, noteLifetimeMs } from '../../../src/gateway/requests/shared-floods.ts';
 import { maxOverdue, maxReceiptDelayMs } from '../../../src/gateway/requests/writer-pacer.ts';
 import type { ClientRequest } from '../../../src/protocol/operations.ts';
@@ -13,6 +14,8 @@ import { addBystanders } from '../../simulation/bystanders.ts';
 
 const total = 2 * maxQueued.events;
 const toLobby = { op: 'send', to: '#lobby', text: 'x' } as const;
+const weight = 32;
+const longToLobby = { ...toLobby, text: 'x'.repeat((weight - 1) * bytesPerWeight) };
 const toAnn = { ...toLobby, to: 'ann' };
 
 /** A program writes to a large lobby, each message after the last one's receipt. Delivery gets no turn. */
@@ -108,3 +111,35 @@ t.test(
     }
   },
 );
+
+t.test('late receipts: a writer of long texts is refused after fewer of them', async (t) => {
+  const { clock, bob } = await scene('own');
+  for (const [count, kind] of [
+    [maxOverdue / weight - 1, 'receipt'],
+    [1, 'rejection'],
+  ] as const) {
+    for (let at = 0; at < count; at++) void bob(longToLobby);
+    await bob(toAnn);
+    await clock.advance(maxReceiptDelayMs);
+    t.match(await bob(toAnn), { kind });
+  }
+});
+
+t.test('late receipts: a writer far above the limit is refused at once, for a bounded time', async (t) => {
+  const { clock, crowded, ann, bob, catchUp } = await scene('other');
+  await catchUp();
+  for (let at = 0; at < deliveriesPerMs; at++) crowded.delivery.presence.connect(100 + at);
+  await clock.advance(burstMs);
+  const allowed = Math.floor(maxAheadMs / weight);
+  for (const [count, kind] of [
+    [allowed, 'receipt'],
+    [3 * allowed, 'rejection'],
+  ] as const) {
+    for (let at = 0; at < count; at++) void ann(longToLobby);
+    t.match(await bob(toAnn), { kind: 'receipt' });
+    t.match(await ann(toAnn), { kind });
+  }
+  await catchUp();
+  await clock.advance(maxAheadMs);
+  t.match(await ann(toAnn), { kind: 'receipt' });
+});

@@ -1,0 +1,19 @@
+/** What an event costs to write to one reader, in short messages. The bounds of delivery count this, so that they also hold for long texts. */
+import type { ChatEvent, MessageBody } from '../chat/vocabulary/types.ts';
+
+/** About the size of a short message on the wire. */
+export const bytesPerWeight = 256;
+
+export function weightOfText(text: string): number {
+  return 1 + Math.floor(Buffer.byteLength(text) / bytesPerWeight);
+}
+
+export function weightOfBody(body: MessageBody): number {
+  return body.kind === 'text' ? weightOfText(body.text) : 1;
+}
+
+export function weightOf(event: ChatEvent): number {
+  if (event.kind === 'message') return weightOfBody(event.message.body);
+  const change = event.kind === 'amended' ? event.amendment.change : null;
+  return change?.kind === 'text' ? weightOfText(change.text) : 1;
+}
