@@ -11,22 +11,22 @@ import { amendmentStream } from '../chat/conversations/amendments.ts';
 import type { Amendment } from '../chat/vocabulary/amendment-types.ts';
 import type { AccountId, ConversationId, Message } from '../chat/vocabulary/types.ts';
 import type { ConversationView } from '../chat/vocabulary/view.ts';
-import type { StateStore, StreamRecord } from '../store/state-store.ts';
+import type { StreamRecord } from '../store/state-store.ts';
+import {
+  firstAfter,
+  type IndexedStream,
+  readExisting,
+  type StreamPorts,
+  type StreamTail,
+} from './indexed-streams.ts';
 import type { AmendmentPush, DeliveryView, Push } from './ports.ts';
-import { amendmentPushOf, nameOf, type PresentMessage, presentForms, readAttempts } from './present-form.ts';
-import type { RecentMessages } from './recent-messages.ts';
+import { amendmentPushOf, nameOf, type PresentMessage, presentForms } from './present-form.ts';
 import type { SharedPushes } from './shared-pushes.ts';
-import type { SharedReads, SharedStream } from './shared-reads.ts';
+import { backlogsToSkip } from './skipping.ts';
 
 /** Records held at once over all streams; at least one for each. */
 const heldRecords = 512;
 const pageRecordsMax = 64;
-/**
- * Groups with more than `each` missed messages are skipped if their sum is above `together`. Delivering fewer is cheaper than reloading.
- * If many groups remain, the rule applies to them again with `eachOfMany`.
- */
-export const maxUnskipped = { each: 100, eachOfMany: 10, together: 1_000 };
-
 export type SkipListener = (conversation: ConversationId) => void;
 
 /**
@@ -41,14 +41,8 @@ export type Start =
     }
   | { readonly kind: 'after'; readonly index: number };
 
-export interface CatchUpPorts {
-  readonly view: DeliveryView;
-  readonly store: Pick<StateStore, 'readStream'>;
-  readonly sharedReads?: SharedReads;
+export interface CatchUpPorts extends StreamPorts {
   readonly sharedPushes?: SharedPushes;
-  readonly recent?: RecentMessages;
-  /** Waits a little. Records may reach the store shortly after their events. */
-  readonly pause: () => Promise<void>;
 }
 
 /** An entry of a page. Amendments become pushes only when they are delivered, since a later one may supersede them. */
@@ -56,13 +50,12 @@ type Item =
   | { readonly kind: 'message'; readonly index: number; readonly push: Push }
   | { readonly kind: 'amendment'; readonly index: number; readonly amendment: Amendment };
 
-/** A stream of records with ascending log indexes. */
-interface Source extends SharedStream {
-  readonly conversation: ConversationId;
-  /** Sequence of the first record that retention has not deleted. */
-  readonly first: () => number;
-  readonly indexOf: (sequence: number, record: Uint8Array) => number;
+interface Source extends IndexedStream {
   readonly decode: (records: readonly StreamRecord[]) => Promise<readonly Item[]>;
+}
+
+interface Wanted extends StreamTail {
+  readonly source: Source;
 }
 
 interface Feed {
@@ -89,7 +82,7 @@ export async function* readMissed(
   const messages = messageFeeds(ports, account, start);
   let wanted = [...messages, ...amendmentFeeds(ports, account, amendedAfter)];
   if (onSkipped !== undefined) {
-    const long = await feedsToSkip(ports, messages);
+    const long = await backlogsToSkip(ports, messages);
     const skipped = new Set(long.map(({ source }) => source.conversation));
     for (const id of skipped) onSkipped(id);
     wanted = [
@@ -121,57 +114,6 @@ export async function* readMissed(
     feed.at += 1;
     if (feed.at < feed.page.length || (await fill(ports, feed, pageRecords))) heads.push(feed);
   }
-}
-
-/** Read from sequence `first`, and only what is above log index `after` (null: everything). */
-interface Wanted {
-  readonly source: Source;
-  readonly first: number;
-  readonly after: number | null;
-}
-
-/** Direct conversations are never skipped, since their senders are told of each delivery. */
-async function feedsToSkip(ports: CatchUpPorts, feeds: readonly Wanted[]): Promise<readonly Wanted[]> {
-  const { each, eachOfMany, together } = maxUnskipped;
-  const groups = feeds.filter(
-    ({ source }) => ports.view.conversation(source.conversation)?.kind !== 'direct',
-  );
-  const busiest = new Set(await longBacklogs(ports, groups, each));
-  const others = groups.filter((feed) => !busiest.has(feed));
-  // A few groups are not worth the extra store reads, which every client would cause after a failover.
-  if (others.length * each <= together) return [...busiest];
-  return [...busiest, ...(await longBacklogs(ports, others, eachOfMany))];
-}
-
-async function longBacklogs(
-  ports: CatchUpPorts,
-  feeds: readonly Wanted[],
-  each: number,
-): Promise<readonly Wanted[]> {
-  const { together } = maxUnskipped;
-  const long: Wanted[] = [];
-  let missed = 0;
-  for (const feed of feeds) {
-    const { source, first, after } = feed;
-    if (!(await hasMoreThan(ports, feed, each))) continue;
-    long.push(feed);
-    if (missed > together) continue;
-    const behind = after === null ? source.first() : await firstAfter(ports, source, after);
-    missed += source.last + 1 - Math.max(first, behind);
-  }
-  return missed > together ? long : [];
-}
-
-async function hasMoreThan(
-  ports: CatchUpPorts,
-  { source, first, after }: Wanted,
-  count: number,
-): Promise<boolean> {
-  const sequence = source.last - count;
-  if (sequence < Math.max(first, source.first())) return false;
-  if (after === null) return true;
-  const recent = ports.recent?.after(source.stream, after, source.last, count) ?? null;
-  return recent === null && (await isAfter(ports, source, sequence, after));
 }
 
 /** With its first page. */
@@ -290,60 +232,6 @@ async function fill(ports: CatchUpPorts, feed: Feed, limit: number): Promise<boo
   feed.at = 0;
   feed.next = (records.at(-1)?.sequence ?? feed.next) + 1;
   return records.length > 0;
-}
-
-/** Reads records that the view knows. Empty only if the conversation or the records were deleted meanwhile. */
-async function readExisting(
-  { view, store, sharedReads, pause }: CatchUpPorts,
-  source: Source,
-  from: number,
-  to: number,
-  limit: number,
-): Promise<readonly StreamRecord[]> {
-  const { conversation, stream, first } = source;
-  for (let attempt = 0; attempt < readAttempts; attempt++) {
-    const range = { from: Math.max(from, first()), to, limit };
-    const records = await (attempt === 0 && sharedReads !== undefined
-      ? sharedReads.read(source, range)
-      : store.readStream(stream, range));
-    if (records[0]?.sequence === Math.max(from, first())) return records;
-    if (view.conversation(conversation) === undefined || first() > to) return [];
-    await pause();
-  }
-  throw new Error(`the store lacks record ${from} of ${stream}`);
-}
-
-/**
- * First sequence whose index is above `index`, or last + 1. Searches backwards in growing steps, then by halving: a resuming reader has
- * seen almost everything.
- */
-async function firstAfter(ports: CatchUpPorts, source: Source, index: number): Promise<number> {
-  const least = source.first();
-  let above = source.last + 1;
-  let below = source.last;
-  for (let step = 1; below >= least; step *= 2) {
-    if (!(await isAfter(ports, source, below, index))) break;
-    above = below;
-    below -= step;
-  }
-  below = Math.max(below, least - 1);
-  while (above - below > 1) {
-    const middle = Math.floor((above + below) / 2);
-    if (await isAfter(ports, source, middle, index)) above = middle;
-    else below = middle;
-  }
-  return above;
-}
-
-async function isAfter(
-  ports: CatchUpPorts,
-  source: Source,
-  sequence: number,
-  index: number,
-): Promise<boolean> {
-  const [found] = await readExisting(ports, source, sequence, sequence, 1);
-  // Deleted meanwhile: count it as above, so that the search ends.
-  return found === undefined || source.indexOf(sequence, found.record) > index;
 }
 
 /** Whether the message was delivered out of order. */

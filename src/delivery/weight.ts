@@ -4,8 +4,12 @@ import type { ChatEvent, MessageBody } from '../chat/vocabulary/types.ts';
 /** About the size of a short message on the wire. */
 export const bytesPerWeight = 256;
 
+export function weightOfBytes(bytes: number): number {
+  return 1 + Math.floor(bytes / bytesPerWeight);
+}
+
 export function weightOfText(text: string): number {
-  return 1 + Math.floor(Buffer.byteLength(text) / bytesPerWeight);
+  return weightOfBytes(Buffer.byteLength(text));
 }
 
 export function weightOfBody(body: MessageBody): number {

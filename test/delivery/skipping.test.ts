@@ -1,7 +1,9 @@
 import t from 'tap';
-import { maxUnskipped, readMissed, type Start } from '../../src/delivery/catch-up.ts';
+import { readMissed, type Start } from '../../src/delivery/catch-up.ts';
 import { Outbox } from '../../src/delivery/outbox.ts';
 import type { Sink } from '../../src/delivery/ports.ts';
+import { maxUnskipped } from '../../src/delivery/skipping.ts';
+import { bytesPerWeight } from '../../src/delivery/weight.ts';
 import { textTo } from '../chat/support/world.ts';
 import { World } from './support/outbox-world.ts';
 
@@ -9,9 +11,9 @@ const { each, eachOfMany, together } = maxUnskipped;
 const many = Array.from({ length: together / each }, (_, at) => `group${at}`);
 const inMany = (count: number) => Object.fromEntries(many.map((name) => [`#${name}`, count]));
 
-function write(world: World, counts: Readonly<Record<string, number>>): void {
+function write(world: World, counts: Readonly<Record<string, number>>, text = 'x'): void {
   for (const [to, count] of Object.entries(counts)) {
-    for (let at = 0; at < count; at++) world.append(world.accounts[0] ?? 0, textTo(to, 'x'));
+    for (let at = 0; at < count; at++) world.append(world.accounts[0] ?? 0, textTo(to, text));
   }
   world.apply();
 }
@@ -69,6 +71,21 @@ for (const [what, written, changes] of [
     ];
     for (const start of starts)
       t.strictSame(await countReceived(world, start), { ...written, ...changes }, start.kind);
+  });
+}
+
+const weight = 4;
+
+for (const [what, short, long, expected] of [
+  ['long texts at the limit are delivered', 0, together / weight, { '#team': together / weight }],
+  ['more of them are skipped', 0, together / weight + 1, { '#team': 1, skipped: 1 }],
+  ['a few long texts at the end do not decide', together - 3, 3, { '#team': together }],
+] as const) {
+  t.test(`skipping: ${what}`, async (t) => {
+    const world = new World();
+    write(world, { '#team': short });
+    write(world, { '#team': long }, 'x'.repeat((weight - 1) * bytesPerWeight));
+    t.strictSame(await countReceived(world, { kind: 'after', index: 0 }), expected);
   });
 }
 

@@ -29,13 +29,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/chat/sessions/sessions.ts': { expiriesPerEntry: [1, 1] },
   'src/client/inbox.ts': { maxQueuedEvents: few, maxKnownConversations: [1, 2] },
   'src/client/request-queue.ts': { maxInterrupted: few },
-  'src/delivery/catch-up.ts': {
-    heldRecords: few,
-    pageRecordsMax: few,
-    'maxUnskipped.each': [1, 2],
-    'maxUnskipped.eachOfMany': [1, 1],
-    'maxUnskipped.together': few,
-  },
+  'src/delivery/catch-up.ts': { heldRecords: few, pageRecordsMax: few },
   'src/delivery/cursors.ts': { batchCursors: few },
   'src/delivery/deferred-events.ts': {
     'crowdReaders.notices': [1, 2],
@@ -66,6 +60,11 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/delivery/record-pacer.ts': { largePageBytes: few, bytesPerTurn: fewEntriesBytes },
   'src/delivery/shared-pushes.ts': { maxSharedBytes: [512, 8_192] },
   'src/delivery/shared-reads.ts': { blockRecords: few, maxBlocks: few, maxBytes: fewEntriesBytes },
+  'src/delivery/skipping.ts': {
+    'maxUnskipped.each': [1, 2],
+    'maxUnskipped.eachOfMany': [1, 1],
+    'maxUnskipped.together': few,
+  },
   'src/delivery/weight.ts': { bytesPerWeight: few },
   'src/files/chunk-store.ts': { pageAddresses: few },
   'src/files/inventory.ts': { stepManifests: few },
