@@ -8,7 +8,7 @@ import type { Presence } from '../../delivery/presence.ts';
 export const deliveriesPerMs = 4_000;
 /** An account may be this far ahead of the rate before its receipts wait. */
 export const burstMs = 50;
-/** Further ahead, an account is refused: late receipts do not slow down a program with many messages in flight. */
+/** This far beyond its burst, an account is refused: late receipts do not slow down a program with many messages in flight. */
 export const maxAheadMs = 2_000;
 /** Bounds the time for which it is refused, since the readers are only estimated. */
 const maxCountedMs = 2 * maxAheadMs;
@@ -46,7 +46,7 @@ export class FanOutLimit {
 
   isFarAhead(account: AccountId): boolean {
     const doneAtMs = this.#doneAtMs.get(account);
-    return doneAtMs !== undefined && doneAtMs - this.#ports.clock.monotonicMs() > maxAheadMs;
+    return doneAtMs !== undefined && doneAtMs - this.#ports.clock.monotonicMs() > burstMs + maxAheadMs;
   }
 
   #readersAtMost(id: ConversationId): number {

@@ -130,7 +130,7 @@ t.test('late receipts: a writer far above the limit is refused at once, for a bo
   await catchUp();
   for (let at = 0; at < deliveriesPerMs; at++) crowded.delivery.presence.connect(100 + at);
   await clock.advance(burstMs);
-  const allowed = Math.floor(maxAheadMs / weight);
+  const allowed = Math.floor((burstMs + maxAheadMs) / weight);
   for (const [count, kind] of [
     [allowed, 'receipt'],
     [3 * allowed, 'rejection'],
