@@ -120,26 +120,15 @@ function integerBytes(value: number): number {
   return bytes;
 }
 
-/** Whether the text is longer than `limit` bytes in UTF-8. Counts only texts that could be. */
+// Scratch space of `exceedsBytes`.
+let counted = new Uint8Array(0);
+
+/** Whether the text is longer than `limit` bytes, as `ByteWriter.text` encodes it. A UTF-16 unit takes one to three. */
 export function exceedsBytes(text: string, limit: number): boolean {
-  return text.length * 3 > limit && utf8Bytes(text) > limit;
-}
-
-/** Length of the text in UTF-8, as `ByteWriter.text` encodes it. */
-export function utf8Bytes(text: string): number {
-  let bytes = text.length;
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (unit < 0x80) continue;
-    bytes += unit < 0x800 ? 1 : 2;
-    // A pair of surrogates is four bytes, two for each unit; a lone one becomes U+FFFD, three.
-    if (unit >= 0xd800 && unit <= 0xdbff && isLowSurrogate(text.charCodeAt(at + 1))) at++;
-  }
-  return bytes;
-}
-
-function isLowSurrogate(unit: number): boolean {
-  return unit >= 0xdc00 && unit <= 0xdfff;
+  if (text.length * 3 <= limit) return false;
+  if (text.length > limit) return true;
+  if (counted.length < limit * 3) counted = new Uint8Array(limit * 3);
+  return encoder.encodeInto(text, counted).written > limit;
 }
 
 export class ByteReader {

@@ -1,13 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import t from 'tap';
-import {
-  type ByteReader,
-  ByteWriter,
-  exceedsBytes,
-  readAll,
-  utf8Bytes,
-} from '../../../src/chat/codecs/bytes.ts';
+import { type ByteReader, ByteWriter, exceedsBytes, readAll } from '../../../src/chat/codecs/bytes.ts';
 import { fingerprintTexts } from '../../../src/chat/codecs/fingerprint.ts';
 import { decodeMessage, encodeMessage } from '../../../src/chat/codecs/message-codec.ts';
 import { readResult } from '../../../src/chat/codecs/receipt-codec.ts';
@@ -177,7 +171,7 @@ t.test('codec: lone surrogates are encoded and counted as U+FFFD', async (t) => 
     fc.property(anyText(), fc.constantFrom('', '\ud83d', '\udcac'), (text, half) => {
       const whole = `${text}${half}${text}`;
       const bytes = new TextEncoder().encode(whole).length;
-      return utf8Bytes(whole) === bytes && exceedsBytes(whole, bytes - 1) && !exceedsBytes(whole, bytes);
+      return exceedsBytes(whole, bytes - 1) && !exceedsBytes(whole, bytes);
     }),
   );
 });
