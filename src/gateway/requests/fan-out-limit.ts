@@ -1,8 +1,10 @@
 /** Limits the deliveries that one account causes. Otherwise a bot commits thousands of messages before another node can report a flood. */
 import type { Clock } from '../../base/clock.ts';
+import type { Command } from '../../chat/commands/registry.ts';
 import type { AccountId, ConversationId } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Presence } from '../../delivery/presence.ts';
+import { weightOfCommand } from '../../delivery/weight.ts';
 
 /** By weight; about 10 Gbit/s. */
 export const deliveriesPerMs = 4_000;
@@ -32,13 +34,14 @@ export class FanOutLimit {
   }
 
   /** Counts one message or amendment, and returns how long its receipt should wait. */
-  charge(account: AccountId, conversation: ConversationId, weight: number): number {
+  charge(account: AccountId, conversation: ConversationId, command: Command): number {
     const readers = this.#readersAtMost(conversation);
     if (readers < minReaders) return 0;
     const nowMs = this.#ports.clock.monotonicMs();
     if (nowMs >= this.#allDoneAtMs) this.#doneAtMs.clear();
+    const costMs = (readers * weightOfCommand(command)) / deliveriesPerMs;
     const startMs = Math.max(nowMs, this.#doneAtMs.get(account) ?? 0);
-    const doneAtMs = Math.min(startMs + (readers * weight) / deliveriesPerMs, nowMs + maxCountedMs);
+    const doneAtMs = Math.min(startMs + costMs, nowMs + maxCountedMs);
     this.#doneAtMs.set(account, doneAtMs);
     this.#allDoneAtMs = Math.max(this.#allDoneAtMs, doneAtMs);
     return Math.max(0, doneAtMs - nowMs - burstMs);

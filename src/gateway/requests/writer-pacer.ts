@@ -1,7 +1,7 @@
 import { atMost, type Clock } from '../../base/clock.ts';
 import type { Command } from '../../chat/commands/registry.ts';
 import type { AccountId, ConversationId, Result } from '../../chat/vocabulary/types.ts';
-import { weightOfBody, weightOfText } from '../../delivery/weight.ts';
+import { weightOfCommand } from '../../delivery/weight.ts';
 import type { Reply } from '../../protocol/requests.ts';
 import type { FanOutLimit } from './fan-out-limit.ts';
 import type { SharedFloods } from './shared-floods.ts';
@@ -41,9 +41,9 @@ export class WriterPacer {
     const receipt = result.ok ? result.receipt : null;
     if (receipt?.kind !== 'sent' && receipt?.kind !== 'amended') return reply;
     const { conversation } = receipt;
-    const weight = weightOfCommand(command);
-    const limitMs = account === undefined ? 0 : this.#limit.charge(account, conversation, weight);
+    const limitMs = account === undefined ? 0 : this.#limit.charge(account, conversation, command);
     if (limitMs === 0 && this.#floods.endOf(conversation) === null) return reply;
+    const weight = weightOfCommand(command);
     return this.#wait(account, conversation, weight, Math.min(limitMs, maxReceiptDelayMs)).then(() => reply);
   }
 
@@ -67,9 +67,4 @@ export class WriterPacer {
     if (count === 0) this.#overdue.delete(account);
     else this.#overdue.set(account, count);
   }
-}
-
-function weightOfCommand(command: Command): number {
-  if (command.kind === 'send') return weightOfBody(command.body);
-  return command.kind === 'edit-message' ? weightOfText(command.text) : 1;
 }
