@@ -10,7 +10,7 @@ export interface NativeSocket {
   /** Absent in simulations. */
   readonly probed?: ProbedSocket;
   send(frame: string, taken?: (error?: Error) => void): void;
-  /** Sends encoded frames with their headers. Absent in simulations. */
+  /** Sends encoded frames with their headers, and may call `taken` before it returns. Absent in simulations. */
   sendWire?(frames: Uint8Array, taken: (error?: Error | null) => void): void;
   /** No further frames are read until `resume`. */
   pause(): void;

@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
+import { DirectWriter } from '../../base/direct-writer.ts';
 import { reuseFragments } from '../../base/ws-fragments.ts';
 import type { NativeSocket } from './native-socket.ts';
 import type { ProbedSocket } from './silence-watch.ts';
@@ -11,10 +12,12 @@ import type { ProbedSocket } from './silence-watch.ts';
 export class WireSocket implements NativeSocket {
   readonly #socket: WebSocket;
   readonly #stream: Socket;
+  readonly #writer: DirectWriter;
 
   constructor(socket: WebSocket, stream: Socket) {
     this.#socket = socket;
     this.#stream = stream;
+    this.#writer = new DirectWriter(stream);
     reuseFragments(socket);
   }
 
@@ -47,7 +50,7 @@ export class WireSocket implements NativeSocket {
   }
 
   sendWire(frames: Uint8Array, taken: (error?: Error | null) => void): void {
-    this.#stream.write(frames, taken);
+    this.#writer.write(frames, taken);
   }
 
   pause(): void {

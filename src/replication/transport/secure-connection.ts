@@ -1,5 +1,6 @@
 /** One authenticated connection between two nodes: the handshake, then frames in both directions. */
 import type { Socket } from 'node:net';
+import { DirectWriter } from '../../base/direct-writer.ts';
 import { describeRange, spokenVersion } from '../formats/versions.ts';
 import { channelOf } from './channel-binding.ts';
 import { type FrameFault, RecordOpener, RecordSealer, recordBytes } from './framing.ts';
@@ -218,6 +219,7 @@ async function guarded(
 export class SecureConnection {
   readonly peer: Hello;
   readonly #socket: Socket;
+  readonly #writer: DirectWriter;
   readonly #sealer: RecordSealer;
   readonly #opener: RecordOpener;
   #waiting: Uint8Array[] = [];
@@ -232,6 +234,7 @@ export class SecureConnection {
     const isBound = ours.channel !== undefined && ours.channel === theirs.channel;
     this.peer = theirs;
     this.#socket = socket;
+    this.#writer = new DirectWriter(socket);
     this.#sealer = new RecordSealer(isBound ? null : sending);
     this.#opener = new RecordOpener(isBound ? null : receiving);
     this.#early = early;
@@ -337,6 +340,6 @@ export class SecureConnection {
     const frames = this.#waiting;
     this.#waiting = [];
     this.#waitingBytes = 0;
-    if (!this.#socket.destroyed) this.#socket.write(this.#sealer.seal(frames));
+    if (!this.#socket.destroyed) this.#writer.write(this.#sealer.seal(frames));
   }
 }

@@ -1,38 +1,15 @@
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
-import t, { type Test } from 'tap';
+import t from 'tap';
 import {
   acceptorHandshake,
   dialerHandshake,
   type HandshakeOptions,
 } from '../../../src/replication/transport/secure-connection.ts';
+import { connectPair, type Pair } from '../../harness/socket-pair.ts';
 
-type Pair = readonly [dialer: Socket, acceptor: Socket];
-
-const host = '127.0.0.1';
 const key = Buffer.alloc(32, 7);
 /** Lengths of the record and of its frame, and a frame of one byte. */
 const bareBytes = 9;
 const macBytes = 16;
-
-/** TLS with a pre-shared key needs no certificates. */
-async function connectPair(t: Test, isTls: boolean): Promise<Pair> {
-  const ciphers = 'TLS_AES_128_GCM_SHA256';
-  const server = isTls ? createTlsServer({ ciphers, pskCallback: () => key }) : createServer();
-  await once(server.listen(0, host), 'listening');
-  const { port } = server.address() as AddressInfo;
-  const dialer = isTls
-    ? connectTls({ host, port, ciphers, pskCallback: () => ({ psk: key, identity: 'test' }) })
-    : connect(port, host);
-  const [[acceptor]] = await Promise.all([
-    once(server, isTls ? 'secureConnection' : 'connection'),
-    once(dialer, isTls ? 'secureConnect' : 'connect'),
-  ]);
-  server.close();
-  for (const socket of [dialer, acceptor]) t.teardown(() => socket.on('error', () => undefined).destroy());
-  return [dialer, acceptor];
-}
 
 /** The largest hello that a node can send. */
 const options: HandshakeOptions = {
@@ -59,10 +36,10 @@ async function recordBytesOver([dialer, acceptor]: Pair): Promise<number> {
     dialerHandshake(dialer, options),
     acceptorHandshake(acceptor, options),
   ]);
-  const before = dialer.bytesWritten;
+  const before = acceptor.bytesRead;
   sender.send(Uint8Array.of(1));
   await new Promise((resolve, reject) => receiver.open(resolve, reject));
-  return dialer.bytesWritten - before;
+  return acceptor.bytesRead - before;
 }
 
 for (const kind of ['loopback', 'TLS']) {

@@ -1,0 +1,44 @@
+import { writeSync } from 'node:fs';
+import { Socket } from 'node:net';
+
+/**
+ * Writes to a connected socket. If it is plain TCP and its stream has nothing queued, the bytes go straight to its descriptor, which saves
+ * a request object and a deferred callback. The stream takes what the kernel does not, so order, backpressure and errors are the stream's.
+ * Direct writes do not count in `bytesWritten`, nor as activity for `setTimeout`.
+ */
+export class DirectWriter {
+  readonly #socket: Socket;
+  /** Valid only while the socket is writable: afterwards the number may belong to another file. */
+  readonly #descriptor: number | null;
+
+  constructor(socket: Socket) {
+    this.#socket = socket;
+    this.#descriptor = descriptorOf(socket);
+  }
+
+  /** Calls `done` when the kernel has all bytes, which can be before this returns. */
+  write(bytes: Uint8Array, done?: (error?: Error | null) => void): void {
+    const written = this.#tryWrite(bytes);
+    if (written === 0) this.#socket.write(bytes, done);
+    else if (written < bytes.length) this.#socket.write(bytes.subarray(written), done);
+    else done?.(null);
+  }
+
+  #tryWrite(bytes: Uint8Array): number {
+    const socket = this.#socket;
+    if (this.#descriptor === null || !socket.writable || socket.writableLength > 0) return 0;
+    try {
+      return writeSync(this.#descriptor, bytes);
+    } catch {
+      // The stream meets the same condition: it waits for a full buffer, and reports a broken connection.
+      return 0;
+    }
+  }
+}
+
+/** The handle is private to Node.js, and has no descriptor on Windows. That of a subclass, such as `TLSSocket`, would bypass its encoding. */
+function descriptorOf(socket: Socket): number | null {
+  if (Object.getPrototypeOf(socket) !== Socket.prototype) return null;
+  const descriptor: unknown = Reflect.get(socket, '_handle')?.fd;
+  return typeof descriptor === 'number' && descriptor >= 0 ? descriptor : null;
+}
