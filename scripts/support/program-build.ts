@@ -60,7 +60,10 @@ const nodeScript = {
   format: 'cjs',
   supported: { ...common.supported, 'dynamic-import': false },
   define: { 'import.meta': 'importMeta' },
-  banner: { js: "(function (require, importMeta) { 'use strict';" },
+  // These globals are accessors, which optimized code would call at each use.
+  banner: {
+    js: "(function (require, importMeta) { 'use strict'; const { Buffer, performance, process } = globalThis;",
+  },
   footer: { js: '})' },
 } as const satisfies BuildOptions;
 
