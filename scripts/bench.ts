@@ -11,6 +11,7 @@ import type { Arguments, Program } from '../src/cli/program/arguments.ts';
 import { chromiumPath, lacksChromium } from '../test/harness/chromium.ts';
 import type { RealCluster, RealClusterOptions } from '../test/harness/real-cluster.ts';
 import { measureAbsence } from './support/bench/absence.ts';
+import { BareFanOut } from './support/bench/bare-fan-out.ts';
 import { compare, comparisonTable } from './support/bench/comparison.ts';
 import { comparisonPicture } from './support/bench/comparison-picture.ts';
 import { conclaveTarget } from './support/bench/conclave-target.ts';
@@ -25,6 +26,7 @@ import { type BenchPlan, type BenchRow, runBench } from './support/bench/run.ts'
 import { measureScroll } from './support/bench/scroll.ts';
 import { measureSearch, type SearchRow } from './support/bench/search-load.ts';
 import { formatFacts, formatTable } from './support/bench/table.ts';
+import type { BenchTarget } from './support/bench/target.ts';
 import { filesystemOf } from './support/filesystem.ts';
 import { readCommandLine, runToEnd, withCluster } from './support/program.ts';
 
@@ -44,8 +46,13 @@ const program: Program = {
       value: 'R',
       help: 'send to a group of R readers on one node; counts messages that all have',
     },
+    { name: 'bare', help: 'with --fan-out: in turns with a loop that only writes to the sockets' },
     { name: 'peers', help: 'in turns with etcd and nats-server, where they are installed' },
-    { name: 'rounds', value: 'N', help: 'with --peers: measurements of each; the median counts (default 3)' },
+    {
+      name: 'rounds',
+      value: 'N',
+      help: 'with --peers or --bare: turns of each; the median counts (default 3)',
+    },
     { name: 'picture', value: 'FILE', help: 'with --peers: also write a chart as SVG' },
     {
       name: 'people',
@@ -110,7 +117,7 @@ await runToEnd(mode);
 
 function modeOf(args: Arguments): () => Promise<number> {
   const modes = {
-    'fan-out': throughputOnly,
+    'fan-out': args.has('bare') ? bareFanOutOnly : throughputOnly,
     peers: peersOnly,
     people: peopleOnly,
     growth: growthOnly,
@@ -124,8 +131,10 @@ function modeOf(args: Arguments): () => Promise<number> {
   const isGiven = (name: string): boolean => args.has(name) || args.text(name) !== undefined;
   const [first, second] = Object.entries(modes).filter(([name]) => isGiven(name));
   if (first && second) throw new CodedError('USAGE', `--${first[0]} and --${second[0]} exclude each other`);
-  const stray = isGiven('peers') ? undefined : ['rounds', 'picture'].find(isGiven);
-  if (stray !== undefined) throw new CodedError('USAGE', `--${stray} needs --peers`);
+  if (isGiven('picture') && !isGiven('peers')) throw new CodedError('USAGE', '--picture needs --peers');
+  if (isGiven('rounds') && !isGiven('peers') && !isGiven('bare'))
+    throw new CodedError('USAGE', '--rounds needs --peers or --bare');
+  if (isGiven('bare') && !isGiven('fan-out')) throw new CodedError('USAGE', '--bare needs --fan-out');
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
   if (isGiven('files') && !isGiven('growth')) throw new CodedError('USAGE', '--files needs --growth');
@@ -174,8 +183,7 @@ async function peersOnly(): Promise<number> {
     return path === undefined ? [] : { system, path };
   });
   if (installed.length === 0) throw new Error('There is nothing to compare with.');
-  const { rounds, seconds } = numbers;
-  const { systems, ...about } = await onCluster(async (cluster) => {
+  const comparison = await onCluster(async (cluster) => {
     const peers = new PeerClusters(cluster.root);
     try {
       const targets = [conclaveTarget(cluster, load)];
@@ -186,18 +194,38 @@ async function peersOnly(): Promise<number> {
         else targets.push(library);
         targets.push({ ...target, name: `${target.name}, minimal client` });
       }
-      const figures = await compare(targets, planOf(peerLevels), rounds);
-      return { ...load, rounds, seconds, ...(await describeMachine(cluster)), systems: figures };
+      return await compareOn(cluster, targets, peerLevels);
     } finally {
       await peers.stop();
     }
   });
+  const { valueBytes, cores, cpu, systems } = comparison;
+  const caption = `${valueBytes} bytes each; nodes and load share ${cores} cores (${cpu}). JetStream does not sync.`;
+  if (picture !== undefined) await writeFile(picture, comparisonPicture(systems, caption));
+  return 0;
+}
+
+async function bareFanOutOnly(): Promise<number> {
+  const bare = await BareFanOut.listen(load);
+  try {
+    await onCluster((cluster) =>
+      compareOn(cluster, [conclaveTarget(cluster, load), bare.target], fanOutLevels),
+    );
+  } finally {
+    bare.close();
+  }
+  return 0;
+}
+
+/** Prints the figures, and returns them. */
+async function compareOn(cluster: RealCluster, targets: readonly BenchTarget[], inFlight: readonly number[]) {
+  const { rounds, seconds } = numbers;
+  const systems = await compare(targets, planOf(inFlight), rounds);
+  const about = { ...load, rounds, seconds, ...(await describeMachine(cluster)) };
   console.log(
     json ? JSON.stringify({ ...about, systems }) : `${formatFacts(about)}\n\n${comparisonTable(systems)}`,
   );
-  const caption = `${about.valueBytes} bytes each; nodes and load share ${about.cores} cores (${about.cpu}). JetStream does not sync.`;
-  if (picture !== undefined) await writeFile(picture, comparisonPicture(systems, caption));
-  return 0;
+  return { ...about, systems };
 }
 
 async function peopleOnly(): Promise<number> {

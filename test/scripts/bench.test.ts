@@ -1,8 +1,10 @@
 import t from 'tap';
+import { BareFanOut, openDriver as openBareFanOut } from '../../scripts/support/bench/bare-fan-out.ts';
 import { comparisonTable, medianRows } from '../../scripts/support/bench/comparison.ts';
 import { comparisonPicture } from '../../scripts/support/bench/comparison-picture.ts';
 import { conclaveTarget } from '../../scripts/support/bench/conclave-target.ts';
 import { openClient, openPage } from '../../scripts/support/bench/crowd-members.ts';
+import { openDriver as openFanOut } from '../../scripts/support/bench/fan-out-driver.ts';
 import { measureFlood } from '../../scripts/support/bench/flood.ts';
 import { measureExport } from '../../scripts/support/bench/growth.ts';
 import { measurePauses } from '../../scripts/support/bench/pauses.ts';
@@ -104,4 +106,21 @@ t.test("bench: during a flood, all readers stay connected and a person's message
   t.match(await measureFlood(cluster, plan), [
     { failed: 0, outsiderMs: Number, memberMs: Number, smallGroupMs: Number, sameGroupMs: Number },
   ]);
+});
+
+t.test('bench: messages reach all readers of a node, and of bare sockets', async (t) => {
+  const load = { connections: 1, valueBytes: 200, readers: 25 };
+  const cluster = await RealCluster.start({ label: 'fan-out', nodes: 1 });
+  t.teardown(() => cluster.dispose());
+  const bare = await BareFanOut.listen(load);
+  t.teardown(() => bare.close());
+  for (const [target, open] of [
+    [conclaveTarget(cluster, load), openFanOut],
+    [bare.target, openBareFanOut],
+  ] as const) {
+    const driver = await open(target.settings);
+    await t.resolves(driver.send(0), `${target.name}: one message`);
+    await t.resolves(Promise.all([0, 1, 2].map(driver.send)), `${target.name}: several at once`);
+    driver.close();
+  }
 });

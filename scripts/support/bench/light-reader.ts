@@ -1,48 +1,54 @@
 /** Implements only the necessary part of the native protocol, to use little CPU time on the measured machine. */
-import { once } from 'node:events';
-import { WebSocket } from 'ws';
 import type { ServerAddress, Session } from '../../../src/client/index.ts';
 import { timings } from '../../../src/client/timings.ts';
 import { until } from '../../../test/harness/until.ts';
+import { LightSocket } from './light-socket.ts';
 
 const acknowledgeMs = 100;
+const indexKey = Buffer.from('"index":');
+const digitZero = 0x30;
 export const deliveryTimeoutMs = 300_000;
 
 export class LightReader {
-  readonly #socket: WebSocket;
+  readonly #socket: LightSocket;
+  #isCaughtUp = false;
   #index = 0;
   #acknowledged = 0;
 
-  private constructor(socket: WebSocket) {
-    this.#socket = socket;
+  private constructor(
+    address: ServerAddress,
+    { id, secret }: Session,
+    onMessages: (frame: Buffer) => void,
+    settle: (result: LightReader | Error) => void,
+  ) {
+    this.#socket = new LightSocket(address, {
+      opened: () => this.#socket.send(JSON.stringify({ op: 'hello', v: 1, session: id, secret })),
+      closed: (reason) => settle(new Error(`A reader was disconnected: ${reason}`)),
+      received: (frame) => {
+        if (!this.#isCaughtUp) {
+          this.#isCaughtUp = frame.includes('caught-up');
+          if (this.#isCaughtUp) settle(this);
+          return;
+        }
+        const index = numberAfter(frame, indexKey);
+        if (index <= this.#index) return;
+        this.#index = index;
+        onMessages(frame);
+      },
+    });
   }
 
-  /** Resolves when it has caught up. `onMessages` gets the later frames that contain messages. */
-  static async open(
-    { host, port }: ServerAddress,
+  /** Resolves when it has caught up. `onMessages` gets the later frames that contain messages, and must not keep them. */
+  static open(
+    address: ServerAddress,
     session: Session,
     onMessages: (frame: Buffer) => void,
   ): Promise<LightReader> {
-    const socket = new WebSocket(`ws://${host}:${port}/ws`, {
-      perMessageDeflate: false,
-      skipUTF8Validation: true,
+    return new Promise((resolve, reject) => {
+      new LightReader(address, session, onMessages, (result) =>
+        result instanceof Error ? reject(result) : resolve(result),
+      );
     });
-    await once(socket, 'open');
-    socket.send(JSON.stringify({ op: 'hello', v: 1, session: session.id, secret: session.secret }));
-    await new Promise((resolve, reject) => {
-      socket.on('message', (data) => String(data).includes('caught-up') && resolve(null));
-      socket.on('error', reject);
-      socket.on('close', (_code, reason) => reject(new Error(`A reader was disconnected: ${reason}`)));
-    });
-    const reader = new LightReader(socket);
-    socket.removeAllListeners('message');
-    socket.on('message', (frame: Buffer) => {
-      const index = numberAfter(frame, '"index":');
-      if (index <= reader.#index) return;
-      reader.#index = index;
-      onMessages(frame);
-    });
-    return reader;
   }
 
   /** Log index of the last message. */
@@ -51,7 +57,7 @@ export class LightReader {
   }
 
   get isOpen(): boolean {
-    return this.#socket.readyState === WebSocket.OPEN;
+    return this.#socket.isOpen;
   }
 
   acknowledge(): void {
@@ -61,7 +67,7 @@ export class LightReader {
   }
 
   close(): void {
-    this.#socket.terminate();
+    this.#socket.close();
   }
 }
 
@@ -91,7 +97,14 @@ export async function awaitDelivery(readers: readonly LightReader[], last: numbe
 }
 
 /** Parses the number after the last `key` in the frame; 0 without one. */
-export function numberAfter(frame: Buffer, key: string): number {
-  const at = frame.lastIndexOf(key);
-  return at < 0 ? 0 : Number.parseInt(frame.toString('latin1', at + key.length, at + key.length + 16), 10);
+export function numberAfter(frame: Buffer, key: Buffer): number {
+  const start = frame.lastIndexOf(key);
+  if (start < 0) return 0;
+  let number = 0;
+  for (let at = start + key.length; at < frame.length; at++) {
+    const digit = (frame[at] ?? 0) - digitZero;
+    if (digit < 0 || digit > 9) break;
+    number = 10 * number + digit;
+  }
+  return number;
 }

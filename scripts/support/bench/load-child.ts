@@ -12,6 +12,7 @@ const mostSamples = 4_000_000;
 const drivers: Readonly<Record<DriverName, () => Promise<{ readonly openDriver: OpenDriver }>>> = {
   conclave: () => import('./conclave-driver.ts'),
   'fan-out': () => import('./fan-out-driver.ts'),
+  'bare-fan-out': () => import('./bare-fan-out.ts'),
   etcd: () => import('./etcd-driver.ts'),
   jetstream: () => import('./jetstream-driver.ts'),
   'nats-library': () => import('./nats-library-driver.ts'),

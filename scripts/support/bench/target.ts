@@ -27,7 +27,7 @@ export interface LoadSettings {
 }
 
 /** A driver of the load child, which lists them. */
-export type DriverName = 'conclave' | 'fan-out' | 'etcd' | 'jetstream' | 'nats-library';
+export type DriverName = 'conclave' | 'fan-out' | 'bare-fan-out' | 'etcd' | 'jetstream' | 'nats-library';
 
 export type OpenDriver = (settings: DriverSettings) => Promise<LoadDriver>;
 
