@@ -36,7 +36,7 @@ export class DirectWriter {
   }
 }
 
-/** The handle is private to Node.js, and has no descriptor on Windows. That of a subclass, such as `TLSSocket`, would bypass its encoding. */
+/** Null for subclasses: a direct write to a `TLSSocket` would bypass encryption. `_handle` is private, and has no descriptor on Windows. */
 function descriptorOf(socket: Socket): number | null {
   if (Object.getPrototypeOf(socket) !== Socket.prototype) return null;
   const descriptor: unknown = Reflect.get(socket, '_handle')?.fd;

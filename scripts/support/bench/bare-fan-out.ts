@@ -1,4 +1,4 @@
-/** What the machine allows for fan-out: a server that does nothing but write each message to the sockets of the same readers. */
+/** The baseline for fan-out: a server that only writes each message to its readers' sockets, and the load driver for it. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { DirectWriter } from '../../../src/base/direct-writer.ts';

@@ -1,5 +1,5 @@
 /**
- * The least of a WebSocket client (RFC 6455) that reads a node's text frames. With `ws` and a stream for each connection, readers take more
+ * A minimal WebSocket client (RFC 6455) that reads a node's text frames. With `ws` and a stream for each connection, readers take more
  * CPU time than the node that they measure.
  */
 import { randomBytes } from 'node:crypto';
