@@ -64,8 +64,11 @@ export class Indexer {
   #failed: { readonly firstMs: number; readonly lastMs: number } | null = null;
   #awaitsFirstMessage = false;
   #wasFull = false;
+  /** Messages since the last transaction ended, at `#countedMs`. */
   #arrived = 0;
   #countedMs = 0;
+  /** More than `busyPerSecond` arrived between the last two transactions. */
+  #isBusy = false;
   #stopped = false;
 
   constructor(options: IndexerOptions) {
@@ -180,10 +183,14 @@ export class Indexer {
   }
 
   #pauseMs(): number {
-    if (this.#waiters.size > 0) return pauseMs;
+    return this.#waiters.size > 0 || (this.#wasFull && !this.#isBusy) ? pauseMs : longPauseMs;
+  }
+
+  #measureArrivals(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    const perSecond = (1_000 * this.#arrived) / Math.max(pauseMs, nowMs - this.#countedMs);
-    return this.#wasFull && perSecond <= busyPerSecond ? pauseMs : longPauseMs;
+    this.#isBusy = (1_000 * this.#arrived) / Math.max(pauseMs, nowMs - this.#countedMs) > busyPerSecond;
+    this.#arrived = 0;
+    this.#countedMs = nowMs;
   }
 
   /** Writes one transaction. Returns whether there was anything to write. Never rejects. */
@@ -205,8 +212,7 @@ export class Indexer {
       }
       this.#failures = 0;
       this.#failed = null;
-      this.#arrived = 0;
-      this.#countedMs = this.#options.clock.monotonicMs();
+      this.#measureArrivals();
     } catch (error) {
       this.reset();
       this.#failures += 1;

@@ -352,3 +352,21 @@ t.test('indexer: a node that had no messages after two minutes begins with the f
   await indexer.stop();
   await index.stop();
 });
+
+t.test('indexer: postpones its backlog while many messages arrive, and catches up afterwards', async (t) => {
+  const index = new LocalIndex(temporaryPath(t));
+  const clock = new VirtualClock();
+  const indexer = makeIndexer(index, clock);
+  await advanceUntil(clock, () => indexer.missing === 0);
+  const before = index.batches.length;
+  for (let step = 0; step < 8; step++) {
+    for (let at = 0; at < 300; at++) await ann.change({ op: 'send', to: 'bob', text: 'flood' });
+    await clock.advance(200);
+  }
+  t.ok(index.batches.length - before <= 3, 'at most one short pause at 1,500 messages a second');
+  const endMs = clock.monotonicMs();
+  await advanceUntil(clock, () => indexer.missing === 0);
+  t.ok(clock.monotonicMs() - endMs < 2_500, 'short pauses again');
+  await indexer.stop();
+  await index.stop();
+});
