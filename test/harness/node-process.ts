@@ -90,13 +90,19 @@ export class NodeProcess {
     return exit;
   }
 
+  /** The processes that it has started. Linux only. */
+  get children(): readonly number[] {
+    if (this.#exit !== null) return [];
+    const listed = readFileSync(`/proc/${this.pid}/task/${this.pid}/children`, 'utf8');
+    return (listed.match(/\d+/g) ?? []).map(Number);
+  }
+
   /** Its children would otherwise close their files cleanly. Linux only. */
   killWithChildren(): Promise<Exit> {
     if (this.#exit !== null) return this.exited;
     // A stopped parent reaps no child, so the ids stay valid.
     this.signal('SIGSTOP');
-    for (const pid of readFileSync(`/proc/${this.pid}/task/${this.pid}/children`, 'utf8').match(/\d+/g) ?? [])
-      process.kill(Number(pid), 'SIGKILL');
+    for (const pid of this.children) process.kill(pid, 'SIGKILL');
     return this.end('SIGKILL');
   }
 

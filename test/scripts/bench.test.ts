@@ -1,6 +1,6 @@
 import t from 'tap';
 import { BareFanOut, openDriver as openBareFanOut } from '../../scripts/support/bench/bare-fan-out.ts';
-import { comparisonTable, medianRows } from '../../scripts/support/bench/comparison.ts';
+import { compare, comparisonTable, medianRows } from '../../scripts/support/bench/comparison.ts';
 import { comparisonPicture } from '../../scripts/support/bench/comparison-picture.ts';
 import { conclaveTarget } from '../../scripts/support/bench/conclave-target.ts';
 import { openClient, openPage } from '../../scripts/support/bench/crowd-members.ts';
@@ -10,6 +10,7 @@ import { measureExport } from '../../scripts/support/bench/growth.ts';
 import { measurePauses } from '../../scripts/support/bench/pauses.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { type BenchRow, runBench } from '../../scripts/support/bench/run.ts';
+import type { BenchTarget } from '../../scripts/support/bench/target.ts';
 import { connect } from '../../src/client/index.ts';
 import { dialerFor } from '../../src/client/ws-dialer.ts';
 import { plainTrust } from '../../src/tls/trust.ts';
@@ -26,6 +27,39 @@ t.test('bench: table and picture compare the median rounds', async (t) => {
   const systems = [system('ours', [900, 100, 200], 1), system('other', [800, 700, 1_000], null)];
   t.match(comparisonTable(systems), /other +800 +700-1000 .* 0\.25 +\?$/);
   t.match(comparisonPicture(systems, 'a < b'), /a &lt; b.*width="100" .*width="400" /s);
+});
+
+t.test("bench: a system's background processes are stopped while another one is measured", async (t) => {
+  const answers = `require('node:readline').createInterface(process.stdin).on('line', (order) => {
+    for (const kind of order.includes('"open"') ? ['opened'] : ['begun', 'measured'])
+      console.log(JSON.stringify({ kind }));
+  })`;
+  const steps: string[] = [];
+  t.capture(process, 'kill', (pid, signal) => steps.push(`${signal} ${pid}`) > 0);
+  const target = (name: string, backgroundPid: number): BenchTarget => ({
+    name,
+    driver: 'conclave',
+    settings: { nodes: [], connections: 1, valueBytes: 1, readers: 0 },
+    loadCommand: [process.execPath, '--eval', answers],
+    durability: '',
+    backgroundPids: () => [backgroundPid],
+    pids() {
+      if (steps.at(-1) !== name) steps.push(name);
+      return [];
+    },
+  });
+  // No process has such an id.
+  const [first, second] = [2 ** 30, 2 ** 30 + 1];
+  const plan = { inFlight: [1], firstWarmUpMs: 0, warmUpMs: 0, measureMs: 1 };
+  await compare([target('first', first), target('second', second)], plan, 1);
+  t.same(steps, [
+    `SIGSTOP ${second}`,
+    'first',
+    `SIGCONT ${second}`,
+    `SIGSTOP ${first}`,
+    'second',
+    `SIGCONT ${first}`,
+  ]);
 });
 
 t.test('bench: a populated cluster has its people, messages and files, and takes more', async (t) => {

@@ -1,4 +1,5 @@
 /** Measures Conclave and other systems in turns, so that all of them meet the same conditions on the machine. */
+import { errorCodeOf } from '../../../src/base/system-error.ts';
 import { type BenchPlan, type BenchRow, LoadGenerator } from './run.ts';
 import { formatTable } from './table.ts';
 import type { BenchTarget } from './target.ts';
@@ -25,7 +26,12 @@ export async function compare(
     for (let round = 1; round <= rounds; round++) {
       console.error(`round ${round} of ${rounds}`);
       for (const inFlight of plan.inFlight) {
-        for (const { load, rows } of systems) rows.push(await load.measure(inFlight, plan));
+        for (const { target, load, rows } of systems) {
+          const others = targets.flatMap((other) =>
+            other === target ? [] : (other.backgroundPids?.() ?? []),
+          );
+          rows.push(await whileStopped(others, () => load.measure(inFlight, plan)));
+        }
       }
     }
   } finally {
@@ -36,6 +42,29 @@ export async function compare(
     durability,
     rows: medianRows(rows),
   }));
+}
+
+async function whileStopped<Result>(pids: readonly number[], work: () => Promise<Result>): Promise<Result> {
+  const resume = (): void => signalAll(pids, 'SIGCONT');
+  // A stopped process would not notice the end of its parent.
+  process.once('exit', resume);
+  try {
+    signalAll(pids, 'SIGSTOP');
+    return await work();
+  } finally {
+    process.off('exit', resume);
+    resume();
+  }
+}
+
+function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
+  for (const pid of pids) {
+    try {
+      process.kill(pid, signal);
+    } catch (error) {
+      if (errorCodeOf(error) !== 'ESRCH') throw error;
+    }
+  }
 }
 
 export function medianRows(rows: readonly BenchRow[]): SystemFigures['rows'] {

@@ -11,6 +11,8 @@ export interface BenchTarget {
   readonly loadCommand?: readonly [program: string, ...args: string[]];
   /** Processes of the servers, for their CPU time. */
   pids(): readonly number[];
+  /** Processes that go on working after the load has ended. A comparison stops them while it measures other systems. */
+  backgroundPids?(): readonly number[];
   /** Describes what makes an acknowledged write durable. */
   readonly durability: string;
 }
