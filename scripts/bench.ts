@@ -19,6 +19,7 @@ import { measureCrowd } from './support/bench/crowd.ts';
 import { measureFlood } from './support/bench/flood.ts';
 import { measureFootprint } from './support/bench/footprint.ts';
 import { measureGrowth } from './support/bench/growth.ts';
+import { measureLightCrowd } from './support/bench/light-crowd.ts';
 import { withLibrary } from './support/bench/peer-libraries.ts';
 import { findPeer, PeerClusters, peerSystems } from './support/bench/peer-targets.ts';
 import { measurePush } from './support/bench/push.ts';
@@ -60,6 +61,7 @@ const program: Program = {
       help: 'instead: P clients in groups of 50 on one node, which is then killed',
     },
     { name: 'browsers', help: 'with --people: the clients run the code of the chat page' },
+    { name: 'minimal', help: 'with --people: only the chat, with readers that take little CPU time' },
     { name: 'stop', help: 'with --people: stop the node with SIGTERM instead of SIGKILL' },
     { name: 'production', help: 'with --people: the profile "production"; all clients share one address' },
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
@@ -119,7 +121,7 @@ function modeOf(args: Arguments): () => Promise<number> {
   const modes = {
     'fan-out': args.has('bare') ? bareFanOutOnly : throughputOnly,
     peers: peersOnly,
-    people: peopleOnly,
+    people: args.has('minimal') ? lightPeopleOnly : peopleOnly,
     growth: growthOnly,
     flood: floodOnly,
     push: pushOnly,
@@ -138,8 +140,11 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
   if (isGiven('files') && !isGiven('growth')) throw new CodedError('USAGE', '--files needs --growth');
-  const ofCrowd = isGiven('people') ? undefined : ['browsers', 'stop', 'production'].find(isGiven);
+  const ofCrowd = isGiven('people') ? undefined : ['browsers', 'minimal', 'stop', 'production'].find(isGiven);
   if (ofCrowd !== undefined) throw new CodedError('USAGE', `--${ofCrowd} needs --people`);
+  const ofLibrary = isGiven('minimal') ? ['browsers', 'stop'].find(isGiven) : undefined;
+  if (ofLibrary !== undefined)
+    throw new CodedError('USAGE', `--minimal and --${ofLibrary} exclude each other`);
   return first?.[1] ?? throughputOnly;
 }
 
@@ -232,6 +237,13 @@ async function peopleOnly(): Promise<number> {
   const plan = { ...numbers, ...crowd, warmUpMs: 1_000 * numbers['warm-up'] };
   return printFacts(
     await onCluster((cluster) => measureCrowd(cluster, plan), { tls: true, config: crowdConfig }),
+  );
+}
+
+async function lightPeopleOnly(): Promise<number> {
+  const plan = { ...numbers, warmUpMs: 1_000 * numbers['warm-up'] };
+  return printFacts(
+    await onCluster((cluster) => measureLightCrowd(cluster, plan), { tls: true, config: crowdConfig }),
   );
 }
 

@@ -5,7 +5,7 @@ import { assert } from '../../../src/base/assert.ts';
 import type { Client, Dialer, Outcome, ServerAddress } from '../../../src/client/index.ts';
 import { dialerFor } from '../../../src/client/ws-dialer.ts';
 import { trustKeys } from '../../../src/tls/trust.ts';
-import { type Member, openClient, openPage } from './crowd-members.ts';
+import { keepWriting, type Member, openClient, openPage, type Writing } from './crowd-members.ts';
 import type { Person } from './population.ts';
 
 export type CrowdOrder =
@@ -56,7 +56,6 @@ export interface CrowdReport {
 
 /** Clients that connect at the same time. */
 const waveClients = 25;
-const writeMs = 1_000;
 const announcementText = 'To everybody';
 
 // The clients stand in for browsers, whose choice of key exchange does not depend on the machine's OpenSSL configuration.
@@ -67,7 +66,6 @@ const nodes: number[] = [];
 const clients: Client[] = [];
 const writers = new Map<string, Member>();
 const counts = {
-  sent: 0,
   deliveries: 0,
   statuses: 0,
   reconnects: 0,
@@ -79,21 +77,22 @@ const counts = {
 };
 const latenciesMs: number[] = [];
 let announcement: Outcome<'send'> | undefined;
-let writing: NodeJS.Timeout | undefined;
+let writing: Writing | undefined;
 
 process.on('disconnect', () => process.exit(0));
 process.on('message', async (order: CrowdOrder) => {
   if (order.kind === 'connect') await connectAll(order);
-  if (order.kind === 'write') write(order.bytes, order.rampMs);
+  if (order.kind === 'write') writing = keepWriting([...writers.values()], order.bytes, order.rampMs);
   if (order.kind === 'announce') announcement = await clients[0]?.send('#lobby', announcementText);
   if (order.kind === 'notices') causeNotices(order);
   if (order.kind === 'collect-garbage') globalThis.gc?.();
-  if (order.kind === 'rest') clearInterval(writing);
+  if (order.kind === 'rest') writing?.stop();
   const byNode: Record<number, number> = {};
   for (const node of nodes) byNode[node] = (byNode[node] ?? 0) + 1;
   const unconfirmed = [...writers.values()].reduce((sum, writer) => sum + writer.unconfirmed(), 0);
   process.send?.({
     ...counts,
+    sent: writing?.sent() ?? 0,
     byNode,
     unconfirmed,
     latenciesMs: latenciesMs.splice(0),
@@ -201,20 +200,4 @@ function counting(dialer: Dialer): Dialer {
       };
     },
   };
-}
-
-/** A text begins with the time at which it was due, so that delays of this process count as latency. */
-function write(bytes: number, rampMs: number): void {
-  const schedule = [...writers.values()].map((member) => ({
-    member,
-    dueMs: performance.now() + Math.random() * Math.max(writeMs, rampMs),
-  }));
-  writing = setInterval(() => {
-    const nowMs = performance.now();
-    for (const writer of schedule.filter(({ dueMs }) => dueMs <= nowMs)) {
-      counts.sent++;
-      writer.member.send(`${writer.dueMs} `.padEnd(bytes, 'x'));
-      writer.dueMs += writeMs;
-    }
-  }, 5);
 }

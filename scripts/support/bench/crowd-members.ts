@@ -45,6 +45,31 @@ export async function openClient({ node, dialer, person, onMessage }: MemberOpti
   };
 }
 
+export interface Writing {
+  sent(): number;
+  stop(): void;
+}
+
+const writeMs = 1_000;
+
+/** Each sends a message a second, and begins within `rampMs`. A text begins with the time at which it was due, so that delays of this process count. */
+export function keepWriting(members: readonly Member[], bytes: number, rampMs: number): Writing {
+  const schedule = members.map((member) => ({
+    member,
+    dueMs: performance.now() + Math.random() * Math.max(writeMs, rampMs),
+  }));
+  let sent = 0;
+  const timer = setInterval(() => {
+    const nowMs = performance.now();
+    for (const writer of schedule.filter(({ dueMs }) => dueMs <= nowMs)) {
+      sent++;
+      writer.member.send(`${writer.dueMs} `.padEnd(bytes, 'x'));
+      writer.dueMs += writeMs;
+    }
+  }, 5);
+  return { sent: () => sent, stop: () => clearInterval(timer) };
+}
+
 /** Messages that fit the screen. */
 const screenMessages = 20;
 

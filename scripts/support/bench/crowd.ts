@@ -14,7 +14,7 @@ import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { until } from '../../../test/harness/until.ts';
 import { askChild } from './ask-child.ts';
 import type { CrowdOrder, CrowdReport } from './crowd-child.ts';
-import { cpuOf, memoryOf } from './footprint.ts';
+import { cpuOf, cpuPercentOver, memoryOf } from './footprint.ts';
 import { groupMembers, type Person, populate } from './population.ts';
 import { formatFacts } from './table.ts';
 
@@ -67,7 +67,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     // A crowd takes this long to open its standby connections.
     await delay(settleMs + count * (timings.perConnectionMs.pause + timings.perConnectionMs.spread));
     const idleKibPerClient = Math.round((1_024 * ((await memoryOf([pid])) - emptyMib)) / count);
-    const { node: idleNodeCpuPercent } = await cpuPercentOver(settleMs, pid, crowd);
+    const { node: idleNodeCpuPercent } = await cpuPercentOver(settleMs, [pid], crowd.pids);
     await crowd.ask({ kind: 'collect-garbage' });
     await crowd.ask({ kind: 'write', bytes: plan.bytes, rampMs: count });
     await delay(count + settleMs);
@@ -120,7 +120,7 @@ async function warmUp(crowd: Crowd, durationMs: number): Promise<void> {
 async function measureChat(crowd: Crowd, pid: number, seconds: number) {
   const before = await crowd.ask({ kind: 'report' });
   const startMs = performance.now();
-  const cpu = await cpuPercentOver(1_000 * seconds, pid, crowd);
+  const cpu = await cpuPercentOver(1_000 * seconds, [pid], crowd.pids);
   const reports = await crowd.ask({ kind: 'report' });
   const latenciesMs = reports.flatMap((report) => report.latenciesMs);
   const sampleMs = reports[0]?.latenciesMs ?? [];
@@ -235,16 +235,6 @@ function sumOf(
   figure: Exclude<keyof CrowdReport, 'byNode' | 'latenciesMs'>,
 ): number {
   return reports.reduce((sum, report) => sum + report[figure], 0);
-}
-
-async function cpuPercentOver(durationMs: number, pid: number, crowd: Crowd) {
-  const percentOf = async (pids: readonly number[]): Promise<number> => {
-    const beforeMs = await cpuOf(pids);
-    await delay(durationMs);
-    return Math.round((100 * ((await cpuOf(pids)) - beforeMs)) / durationMs);
-  };
-  const [node, load] = await Promise.all([percentOf([pid]), percentOf(crowd.pids)]);
-  return { node, load };
 }
 
 class Crowd {

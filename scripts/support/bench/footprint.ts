@@ -108,3 +108,18 @@ async function sumOfMappings(pids: readonly number[], field: RegExp): Promise<nu
   );
   return all.reduce((sum, mib) => sum + mib, 0);
 }
+
+/** Shares of a core that a node and its load take from now on. */
+export async function cpuPercentOver(
+  durationMs: number,
+  nodePids: readonly number[],
+  loadPids: readonly number[],
+) {
+  const percentOf = async (pids: readonly number[]): Promise<number> => {
+    const beforeMs = await cpuOf(pids);
+    await delay(durationMs);
+    return Math.round((100 * ((await cpuOf(pids)) - beforeMs)) / durationMs);
+  };
+  const [node, load] = await Promise.all([percentOf(nodePids), percentOf(loadPids)]);
+  return { node, load };
+}

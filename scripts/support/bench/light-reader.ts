@@ -1,8 +1,8 @@
 /** Implements only the necessary part of the native protocol, to use little CPU time on the measured machine. */
-import type { ServerAddress, Session } from '../../../src/client/index.ts';
+import type { Session } from '../../../src/client/index.ts';
 import { timings } from '../../../src/client/timings.ts';
 import { until } from '../../../test/harness/until.ts';
-import { LightSocket } from './light-socket.ts';
+import { type LightAddress, LightSocket } from './light-socket.ts';
 
 const acknowledgeMs = 100;
 const indexKey = Buffer.from('"index":');
@@ -16,7 +16,7 @@ export class LightReader {
   #acknowledged = 0;
 
   private constructor(
-    address: ServerAddress,
+    address: LightAddress,
     { id, secret }: Session,
     onMessages: (frame: Buffer) => void,
     settle: (result: LightReader | Error) => void,
@@ -40,7 +40,7 @@ export class LightReader {
 
   /** Resolves when it has caught up. `onMessages` gets the later frames that contain messages, and must not keep them. */
   static open(
-    address: ServerAddress,
+    address: LightAddress,
     session: Session,
     onMessages: (frame: Buffer) => void,
   ): Promise<LightReader> {

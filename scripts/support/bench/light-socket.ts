@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import type { ServerAddress } from '../../../src/client/index.ts';
 
 const opcodes = { text: 1, close: 8 } as const;
@@ -11,8 +12,13 @@ const [finalBit, maskBit] = [0x80, 0x80];
 /** Values of the first length field that announce a longer one. */
 const lengthMarks = { twoBytes: 126, eightBytes: 127 } as const;
 const headEnd = '\r\n\r\n';
+/** The key exchange of browsers, whatever the machine's OpenSSL configuration prefers. */
+const tlsOptions = { rejectUnauthorized: false, ecdhCurve: 'X25519' };
 /** For all sockets, since each read is handled before the next. */
 const readBuffer = Buffer.allocUnsafe(64 * 1_024);
+
+/** With `isSecure`, TLS without verification: the benchmark has started the node itself. */
+export type LightAddress = ServerAddress & { readonly isSecure?: boolean };
 
 export interface LightListener {
   opened(): void;
@@ -28,13 +34,15 @@ export class LightSocket {
   /** The beginning of the next frame, or of the answer to the upgrade. */
   #unread: Buffer | null = null;
 
-  constructor({ host, port }: ServerAddress, listener: LightListener) {
+  constructor({ host, port, isSecure = false }: LightAddress, listener: LightListener) {
     this.#listener = listener;
     const callback = (length: number): boolean => {
       this.#take(readBuffer.subarray(0, length));
       return true;
     };
-    this.#socket = connect({ host, port, noDelay: true, onread: { buffer: readBuffer, callback } });
+    const options = { host, port, onread: { buffer: readBuffer, callback } };
+    this.#socket = isSecure ? connectTls({ ...options, ...tlsOptions }) : connect(options);
+    this.#socket.setNoDelay();
     // `close` follows, and reports the error.
     this.#socket.on('error', () => undefined);
     this.#socket.on('close', () => listener.closed(this.#socket.errored?.message ?? 'connection closed'));
