@@ -204,6 +204,7 @@ async function createNode(options: NodeOptions): Promise<Node> {
     onRemoved,
     mayVote: (node) => files.hasEverything(node),
     hasReaders: (node) => gateway.mayHaveReaders(node),
+    proposalGapMs: () => gateway.proposalGapMs,
   });
   const { engine, bus, streams } = handle;
   // The engine's callbacks use `files` and `gateway`, but only after it is started.

@@ -39,6 +39,8 @@ export interface BoundPorts {
 }
 
 const closeIntervalMs = 50;
+const readersPerGapMs = 400;
+const maxProposalGapMs = 25;
 
 export class Gateway {
   readonly #options: GatewayOptions;
@@ -98,6 +100,11 @@ export class Gateway {
 
   get isCrowded(): boolean {
     return this.#edge.isCrowded;
+  }
+
+  /** The more readers, the more of the thread their deliveries need (docs/decisions/clients.md). */
+  get proposalGapMs(): number {
+    return Math.min(maxProposalGapMs, this.#edge.delivery.hub.subscribers / readersPerGapMs);
   }
 
   /** Whether clients may be connected to that node, as far as this node knows. */

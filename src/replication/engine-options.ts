@@ -49,6 +49,8 @@ export interface EngineOptions<Result, Event> {
    * otherwise with the next tick. Default: always.
    */
   readonly hasReaders?: (node: number) => boolean;
+  /** For how long this node may gather overlapping proposals, to save the CPU time of small batches. Default: 0. */
+  readonly proposalGapMs?: () => number;
   /** Whether a node has all files that a voter needs; null while that is unknown. Default: always. */
   readonly mayVote?: (node: number) => boolean | null;
   /** This node was removed from the cluster, and has stored that. It should stop. Called once, with MEMBER_REMOVED. */

@@ -106,6 +106,7 @@ export class EngineParts<Result, Event> {
       forward: (to, term, proposals) =>
         transport.send(to, 'bulk', encodeFrame({ kind: 'propose', term, bootId, proposals })),
       isLowOnSpace: () => this.diskSpace.isMajorityLow,
+      gapMs: options.proposalGapMs,
       wake,
     });
     this.reads = new Reads({ member: self, bootId, clock, replica, wake });

@@ -7,6 +7,7 @@ import { openClient, openPage } from '../../scripts/support/bench/crowd-members.
 import { openDriver as openFanOut } from '../../scripts/support/bench/fan-out-driver.ts';
 import { measureFlood } from '../../scripts/support/bench/flood.ts';
 import { measureExport } from '../../scripts/support/bench/growth.ts';
+import { measureLightCrowd } from '../../scripts/support/bench/light-crowd.ts';
 import { measurePauses } from '../../scripts/support/bench/pauses.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { type BenchRow, runBench } from '../../scripts/support/bench/run.ts';
@@ -119,6 +120,16 @@ t.test('bench: a page and a client of a crowd get each message of their group on
     members.every(({ member, got }) => got.length >= 2 && member.unconfirmed() === 0),
   );
   for (const { got } of members) t.same(got.toSorted(), ['from 0', 'from 1']);
+});
+
+t.test('bench: the minimal readers of a crowd get every message over TLS', async (t) => {
+  const cluster = await RealCluster.start({ label: 'light-crowd', nodes: 1, tls: true });
+  t.teardown(() => cluster.dispose());
+  const plan = { people: 50, seconds: 2, warmUpMs: 0, bytes: 50, groups: 1 };
+  const { p99Ms, deliveries, ...figures } = await measureLightCrowd(cluster, plan);
+  t.match(figures, { people: 50, writers: 1, elections: 0 });
+  t.ok(deliveries >= 49);
+  t.notOk(Number.isNaN(p99Ms));
 });
 
 t.test('bench: the load generator measures a cluster, and its failure is reported', async (t) => {

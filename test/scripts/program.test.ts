@@ -20,6 +20,10 @@ t.test('bench: refuses flags that would be ignored', async (t) => {
     code: 64,
     err: /--peers and --idle exclude each other/,
   });
+  t.match(await run('bench', '--people', '50', '--minimal', '--stop'), {
+    code: 64,
+    err: /exclude each other/,
+  });
   t.match(await run('bench', '--stop'), { code: 64, err: /--stop needs --people/ });
   t.match(await run('bench', '--bare'), { code: 64, err: /--bare needs --fan-out/ });
   t.match(await run('bench', '--picture', 'a.svg'), { code: 64, err: /--picture needs --peers/ });

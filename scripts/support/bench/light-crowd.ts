@@ -59,6 +59,7 @@ export async function measureLightCrowd(cluster: RealCluster, plan: LightCrowdPl
     return {
       people: count,
       writers: writers.length,
+      deliveries: due,
       deliveriesPerSecond: Math.round(measuredMs.length / plan.seconds),
       p50Ms: Math.round(quantile(measuredMs, 0.5)),
       p99Ms: Math.round(quantile(measuredMs, 0.99)),

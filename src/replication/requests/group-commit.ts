@@ -11,26 +11,30 @@ const RECENT_MS = 25;
 /**
  * Delays a busy node's proposals by up to `MAX_DELAY_MS` to form larger batches. The target size is the peak number in flight since the
  * last batch, because pipelining clients send a new request for each reply.
+ *
+ * While proposals overlap, batches that are not full are also `gapMs` apart. A single caller that awaits each reply never waits.
  */
 export class GroupCommit {
   readonly #clock: Clock;
   readonly #wake: () => void;
+  readonly #gapMs: () => number;
   #expected = 0;
   #sentMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | null = null;
 
-  constructor(clock: Clock, wake: () => void) {
+  constructor(clock: Clock, wake: () => void, gapMs = (): number => 0) {
     this.#clock = clock;
     this.#wake = wake;
+    this.#gapMs = gapMs;
   }
 
   /** Whether to send the `unsent` ones of all `unanswered` proposals now. If not, `wake` is called in time. */
   isDue(unsent: number, unanswered: number): boolean {
     const nowMs = this.#clock.monotonicMs();
     this.#expected = Math.max(this.#expected, unanswered);
-    const isBusy = this.#expected >= BUSY_PROPOSALS && nowMs - this.#sentMs < RECENT_MS;
-    if (isBusy && unsent < Math.min(FULL_BATCH, this.#expected)) {
-      this.#timer ??= this.#clock.after(MAX_DELAY_MS, () => {
+    const delayMs = this.#delayMs(unsent, nowMs - this.#sentMs);
+    if (delayMs > 0) {
+      this.#timer ??= this.#clock.after(delayMs, () => {
         this.release();
         this.#wake();
       });
@@ -40,6 +44,12 @@ export class GroupCommit {
     this.#expected = unanswered;
     this.#sentMs = nowMs;
     return true;
+  }
+
+  #delayMs(unsent: number, pauseMs: number): number {
+    if (unsent >= FULL_BATCH || this.#expected <= 1) return 0;
+    const expectsMore = this.#expected >= BUSY_PROPOSALS && unsent < this.#expected && pauseMs < RECENT_MS;
+    return Math.max(expectsMore ? MAX_DELAY_MS : 0, Math.floor(this.#gapMs() - pauseMs));
   }
 
   /** The next batch does not wait. */

@@ -34,6 +34,8 @@ export interface ProposalsOptions {
   readonly forward: (node: number, term: number, proposals: readonly ForwardedProposal[]) => boolean;
   /** A majority of nodes is low on disk space. */
   readonly isLowOnSpace: () => boolean;
+  /** See `EngineOptions.proposalGapMs`. */
+  readonly gapMs?: (() => number) | undefined;
   /** Schedules a call of `flush`. */
   readonly wake: () => void;
 }
@@ -60,7 +62,7 @@ export class Proposals<Result> {
 
   constructor(options: ProposalsOptions) {
     this.#options = options;
-    this.#groupCommit = new GroupCommit(options.clock, options.wake);
+    this.#groupCommit = new GroupCommit(options.clock, options.wake, options.gapMs);
     this.#window = new SendWindow(options.timings);
   }
 

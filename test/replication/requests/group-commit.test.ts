@@ -1,11 +1,20 @@
 import t from 'tap';
 import { GroupCommit } from '../../../src/replication/requests/group-commit.ts';
 import { VirtualClock } from '../../harness/virtual-clock.ts';
+import { TestCluster } from '../support/test-cluster.ts';
 
-function create() {
+function create(gapMs = 0) {
   const clock = new VirtualClock();
   const wakes: number[] = [];
-  return { clock, wakes, group: new GroupCommit(clock, () => wakes.push(clock.monotonicMs())) };
+  return {
+    clock,
+    wakes,
+    group: new GroupCommit(
+      clock,
+      () => wakes.push(clock.monotonicMs()),
+      () => gapMs,
+    ),
+  };
 }
 
 t.test('group commit: a few callers never wait', async (t) => {
@@ -34,4 +43,44 @@ t.test('group commit: callers who do not come back delay one batch by 4 ms', asy
   await clock.advance(1);
   t.same(wakes, [startMs + 4]);
   t.same([group.isDue(2, 2), group.isDue(1, 1)], [true, true]);
+});
+
+t.test(
+  'group commit: overlapping proposals wait until the gap has passed, unless they fill a batch',
+  async (t) => {
+    const { group, clock, wakes } = create(20);
+    const startMs = clock.monotonicMs();
+    t.ok(group.isDue(1, 1));
+    await clock.advance(3);
+    t.same([group.isDue(1, 2), group.isDue(2, 2)], [false, false]);
+    await clock.advance(17);
+    t.same(wakes, [startMs + 20]);
+    t.same([group.isDue(2, 2), group.isDue(1, 1), group.isDue(128, 128)], [true, false, true]);
+    await clock.advance(30);
+    t.ok(group.isDue(2, 2), 'after a pause');
+  },
+);
+
+t.test('group commit: a caller that awaits each reply does not wait for the gap', async (t) => {
+  const { group } = create(20);
+  t.same([group.isDue(1, 1), group.isDue(1, 1), group.isDue(1, 1)], [true, true, true]);
+});
+
+t.test('group commit: with a gap, a steady stream of proposals takes fewer rounds', async (t) => {
+  const roundsOf = async (gapMs: number): Promise<number> => {
+    const cluster = await TestCluster.led(3, { proposalGapMs: () => gapMs });
+    const { engine } = cluster.led;
+    let rounds = 0;
+    engine.onApplied(() => rounds++);
+    const outcomes = [];
+    for (let at = 0; at < 50; at++) {
+      outcomes.push(...['a', 'b'].map((name) => engine.propose(Buffer.from(`${name}${at}`))));
+      await cluster.clock.advance(10);
+    }
+    const answered = await cluster.finish(Promise.all(outcomes));
+    t.same(new Set(answered.map(({ kind }) => kind)), new Set(['applied']));
+    await cluster.stopAll();
+    return rounds;
+  };
+  t.same([await roundsOf(0), await roundsOf(25)], [50, 21]);
 });

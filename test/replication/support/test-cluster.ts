@@ -15,7 +15,9 @@ import { MemoryNetwork, MemoryTransport } from '../../harness/memory-network.ts'
 import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
 import { ToyMachine, type ToyResult } from './toy-machine.ts';
 
-type Overrides = Partial<Pick<EngineOptions<ToyResult, string>, 'compaction' | 'timings' | 'hasReaders'>>;
+type Overrides = Partial<
+  Pick<EngineOptions<ToyResult, string>, 'compaction' | 'timings' | 'hasReaders' | 'proposalGapMs'>
+>;
 
 /** Another version of the program. */
 export interface OtherProgram {
