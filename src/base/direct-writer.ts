@@ -16,12 +16,16 @@ export class DirectWriter {
     this.#descriptor = descriptorOf(socket);
   }
 
-  /** Calls `done` when the kernel has all bytes, which can be before this returns. */
-  write(bytes: Uint8Array, done?: (error?: Error | null) => void): void {
+  get isDirect(): boolean {
+    return this.#descriptor !== null;
+  }
+
+  /** True if the kernel has taken all bytes. Otherwise `later` is called when it has, or with an error. */
+  write(bytes: Uint8Array, later?: (error?: Error | null) => void): boolean {
     const written = this.#tryWrite(bytes);
-    if (written === 0) this.#socket.write(bytes, done);
-    else if (written < bytes.length) this.#socket.write(bytes.subarray(written), done);
-    else done?.(null);
+    if (written === bytes.length) return true;
+    this.#socket.write(written === 0 ? bytes : bytes.subarray(written), later);
+    return false;
   }
 
   #tryWrite(bytes: Uint8Array): number {

@@ -12,17 +12,16 @@ import { until } from '../harness/until.ts';
 const tooMuch = randomBytes(32 * 1_024 * 1_024);
 
 function write(writer: DirectWriter, bytes: Uint8Array): Promise<Error | null> {
-  return new Promise((resolve) => writer.write(bytes, (error) => resolve(error ?? null)));
+  return new Promise((resolve) => {
+    if (writer.write(bytes, (error) => resolve(error ?? null))) resolve(null);
+  });
 }
 
 t.test('a write to an idle TCP socket is done when the call returns', async (t) => {
   const [sender, receiver] = await connectPair(t, false);
-  const results: unknown[] = [];
-  new DirectWriter(sender).write(Buffer.from('direct'), (error) => results.push(error));
-  t.same(results, [null]);
+  t.ok(new DirectWriter(sender).write(Buffer.from('direct'), () => t.fail('nothing is left for later')));
   sender.end();
   t.equal(String(await buffer(receiver)), 'direct');
-  t.same(results, [null]);
 });
 
 for (const kind of ['TCP', 'TLS']) {

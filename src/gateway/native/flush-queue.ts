@@ -1,7 +1,13 @@
 /** A few milliseconds of writes over TLS. */
 export const flushesPerTurn = 64;
+/** So many light flushes count as one. */
+export const lightFlushes = 4;
 
+/** `pack` and `send` do the first steps of `flush` ahead of it, and call nothing outside their connection. */
 export interface Flushable {
+  readonly isLight?: boolean;
+  pack?(): void;
+  send?(): void;
   flush(): void;
 }
 
@@ -33,8 +39,20 @@ export class FlushQueue {
 
   #run(): void {
     this.#isScheduled = false;
-    for (const connection of this.#urgent.splice(0, flushesPerTurn)) connection.flush();
-    for (const connection of this.#waiting.splice(0, flushesPerTurn)) connection.flush();
+    flushFirst(this.#urgent);
+    flushFirst(this.#waiting);
     if (this.#urgent.length + this.#waiting.length > 0) this.#schedule();
   }
+}
+
+/** Makes the system calls back to back: other work between them slows both, and lets readers on this machine sleep after each write. */
+function flushFirst(queue: Flushable[]): void {
+  if (queue.length === 0) return;
+  let count = 0;
+  for (let left = flushesPerTurn; left > 0 && count < queue.length; count++)
+    left -= queue[count]?.isLight === true ? 1 / lightFlushes : 1;
+  const connections = queue.splice(0, count);
+  for (const connection of connections) connection.pack?.();
+  for (const connection of connections) connection.send?.();
+  for (const connection of connections) connection.flush();
 }

@@ -1,12 +1,14 @@
 /** Writes to one WebSocket. Objects written in one turn of the event loop share as few frames as possible. */
 import { KIB, limits } from '../../base/limits.ts';
 import type { Part } from '../../protocol/compact-frames.ts';
-import type { FlushQueue } from './flush-queue.ts';
+import type { Flushable, FlushQueue } from './flush-queue.ts';
 import type { FramePacker, PackedFrames } from './frame-packer.ts';
 import type { NativeSocket } from './native-socket.ts';
 
 /** With more unsent bytes than this, the session reads no more requests. */
 const highWaterBytes = 256 * KIB;
+/** Up to this size, the system call is most of the cost of a write. */
+const lightBytes = 2 * KIB;
 
 /** Shared by all connections of the node. */
 export interface FrameWriterPorts {
@@ -14,7 +16,7 @@ export interface FrameWriterPorts {
   readonly packer: FramePacker;
 }
 
-export class FrameWriter {
+export class FrameWriter implements Flushable {
   readonly #socket: NativeSocket;
   readonly #ports: FrameWriterPorts;
   /** Called with the bytes of pushes that were sent. */
@@ -22,6 +24,10 @@ export class FrameWriter {
   /** Null while empty: an array that waits for the next message would outlive the young generation. */
   #parts: Part[] | null = null;
   #pushBytes = 0;
+  /** Between `pack` and `send`. */
+  #packed: PackedFrames | null = null;
+  /** Between `send` and `flush`: the bytes of pushes in frames that the kernel has taken at once. */
+  #unreportedBytes: number | null = null;
   #scheduled = false;
   #isUrgent = false;
   #paused = false;
@@ -57,20 +63,42 @@ export class FrameWriter {
     else this.#parts.push(part);
   }
 
-  flush(): void {
+  /** A few pushes without TLS. The size of replies and other events is not known. */
+  get isLight(): boolean {
+    const bytes = this.#pushBytes;
+    return !this.#isUrgent && bytes > 0 && bytes <= lightBytes && this.#socket.isDirect === true;
+  }
+
+  pack(): void {
     this.#scheduled = false;
     this.#isUrgent = false;
     const parts = this.#parts;
-    const pushBytes = this.#pushBytes;
     if (parts === null) return;
     this.#parts = null;
+    if (this.isOpen) this.#packed = this.#ports.packer.pack(parts);
+    else this.#pushBytes = 0;
+  }
+
+  send(): void {
+    const frames = this.#packed;
+    const pushBytes = this.#pushBytes;
+    if (frames === null) return;
+    this.#packed = null;
     this.#pushBytes = 0;
-    if (!this.isOpen) return;
-    this.#send(this.#ports.packer.pack(parts), (error) => this.#sent(pushBytes, error ?? null));
-    if (this.#socket.bufferedAmount > highWaterBytes && !this.#paused) {
+    if (this.#sendFrames(frames, (error) => this.#sent(pushBytes, error ?? null))) {
+      this.#unreportedBytes = (this.#unreportedBytes ?? 0) + pushBytes;
+    } else if (this.#socket.bufferedAmount > highWaterBytes && !this.#paused) {
       this.#paused = true;
       this.#socket.pause();
     }
+  }
+
+  flush(): void {
+    this.pack();
+    this.send();
+    const bytes = this.#unreportedBytes;
+    this.#unreportedBytes = null;
+    if (bytes !== null) this.#sent(bytes, null);
   }
 
   get isOpen(): boolean {
@@ -94,14 +122,13 @@ export class FrameWriter {
     return this.isOpen;
   }
 
-  /** Calls `taken` after the last frame, and so after all. */
-  #send(frames: PackedFrames, taken: (error?: Error | null) => void): void {
+  /** True if the kernel has taken all frames. Otherwise `later` is called after the last one. */
+  #sendFrames(frames: PackedFrames, later: (error?: Error | null) => void): boolean {
     const socket = this.#socket;
+    if (socket.sendWire !== undefined) return socket.sendWire(frames.wire, later);
     const { texts } = frames;
-    if (socket.sendWire !== undefined) socket.sendWire(frames.wire, taken);
-    else
-      for (const [at, text] of texts.entries())
-        socket.send(text, at === texts.length - 1 ? taken : undefined);
+    for (const [at, text] of texts.entries()) socket.send(text, at === texts.length - 1 ? later : undefined);
+    return false;
   }
 
   #sent(pushBytes: number, error: Error | null): void {

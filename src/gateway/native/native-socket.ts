@@ -7,11 +7,13 @@ export interface NativeSocket {
   readonly OPEN: number;
   /** Bytes that are queued and not yet sent. */
   readonly bufferedAmount: number;
+  /** Frames can go straight to the kernel. Absent in simulations. */
+  readonly isDirect?: boolean;
   /** Absent in simulations. */
   readonly probed?: ProbedSocket;
   send(frame: string, taken?: (error?: Error) => void): void;
-  /** Sends encoded frames with their headers, and may call `taken` before it returns. Absent in simulations. */
-  sendWire?(frames: Uint8Array, taken: (error?: Error | null) => void): void;
+  /** Sends encoded frames with their headers, as `DirectWriter.write` does. Absent in simulations. */
+  sendWire?(frames: Uint8Array, later: (error?: Error | null) => void): boolean;
   /** No further frames are read until `resume`. */
   pause(): void;
   resume(): void;

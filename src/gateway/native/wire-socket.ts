@@ -33,6 +33,10 @@ export class WireSocket implements NativeSocket {
     return this.#socket.bufferedAmount;
   }
 
+  get isDirect(): boolean {
+    return this.#writer.isDirect;
+  }
+
   get probed(): ProbedSocket {
     return this;
   }
@@ -49,8 +53,8 @@ export class WireSocket implements NativeSocket {
     this.#socket.send(frame, taken);
   }
 
-  sendWire(frames: Uint8Array, taken: (error?: Error | null) => void): void {
-    this.#writer.write(frames, taken);
+  sendWire(frames: Uint8Array, later: (error?: Error | null) => void): boolean {
+    return this.#writer.write(frames, later);
   }
 
   pause(): void {

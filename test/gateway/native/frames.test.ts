@@ -1,11 +1,13 @@
 /** An ordinary WebSocket client can read frames that were encoded once for many connections. */
+import assert from 'node:assert';
 import { createServer, type IncomingMessage } from 'node:http';
 import fc from 'fast-check';
 import t from 'tap';
 import { WebSocket, WebSocketServer } from 'ws';
-import { FlushQueue, flushesPerTurn } from '../../../src/gateway/native/flush-queue.ts';
+import { FlushQueue, flushesPerTurn, lightFlushes } from '../../../src/gateway/native/flush-queue.ts';
 import { FramePacker, wireForm } from '../../../src/gateway/native/frame-packer.ts';
 import { FrameWriter } from '../../../src/gateway/native/frame-writer.ts';
+import type { NativeSocket } from '../../../src/gateway/native/native-socket.ts';
 import { WireSocket } from '../../../src/gateway/native/wire-socket.ts';
 import { packNative } from '../../../src/protocol/native-codec.ts';
 
@@ -87,4 +89,73 @@ t.test('frames: a turn flushes few connections, and those with a reply first', a
   t.equal(flushed.length, 1 + flushesPerTurn);
   while (turns.length > 0) turns.shift()?.();
   t.same(flushed, [-1, ...readers]);
+});
+
+/** Writers on sockets that record their frames. The kernel takes them at once, unless `isFull`. */
+function writersOn(sockets: readonly { isDirect: boolean; isFull?: boolean }[], taken: (at: number) => void) {
+  const turns: (() => void)[] = [];
+  const ports = { packer: new FramePacker(), flushes: new FlushQueue((action) => turns.push(action)) };
+  const readers = sockets.map(({ isDirect, isFull = false }, at) => {
+    const seen = { frames: [] as string[], takenBytes: 0 };
+    const sendWire = (wire: Uint8Array, later: () => void): boolean => {
+      seen.frames.push(Buffer.from(wire).toString('utf8', 2));
+      if (isFull) turns.push(later);
+      return !isFull;
+    };
+    const state = { readyState: 1, OPEN: 1, bufferedAmount: 0, isDirect };
+    const socket = { ...state, sendWire, once: () => undefined } as unknown as NativeSocket;
+    const writer = new FrameWriter(socket, ports, (bytes) => {
+      seen.takenBytes += bytes;
+      taken(at);
+    });
+    return { seen, writer };
+  });
+  return { readers, turns };
+}
+
+t.test('frames: a turn makes its writes before it reports any, and more if they are light', async (t) => {
+  const cases = [
+    { isDirect: true, pushBytes: 300, writes: lightFlushes * flushesPerTurn },
+    { isDirect: true, pushBytes: 30_000, writes: flushesPerTurn },
+    { isDirect: true, pushBytes: 0, writes: flushesPerTurn },
+    { isDirect: false, pushBytes: 300, writes: flushesPerTurn },
+  ];
+  for (const { isDirect, pushBytes, writes } of cases) {
+    const writesAtReports: number[] = [];
+    const { readers, turns } = writersOn(Array(1_000).fill({ isDirect }), () =>
+      writesAtReports.push(readers.filter(({ seen }) => seen.frames.length > 0).length),
+    );
+    for (const { writer } of readers) writer.write('1', pushBytes);
+    turns.shift()?.();
+    t.same(writesAtReports, Array(writes).fill(writes), `direct: ${isDirect}, ${pushBytes} bytes`);
+  }
+});
+
+t.test('frames: a report may write to a connection of the same turn', async (t) => {
+  const socket = fc.record({ isDirect: fc.boolean(), isFull: fc.boolean() });
+  const step = fc.record({ to: fc.nat(3), how: fc.constantFrom('write', 'answer', 'flush') });
+  const sockets = fc.array(socket, { minLength: 4, maxLength: 4 });
+  const isWhole = fc.property(sockets, fc.array(step, { maxLength: 20, size: 'max' }), (all, steps) => {
+    const left = [...steps];
+    const expected = all.map(() => ({ parts: [] as number[], takenBytes: 0 }));
+    const act = ({ to, how }: { to: number; how: string }): void => {
+      const [writer, wanted] = [readers[to]?.writer, expected[to]];
+      assert(writer !== undefined && wanted !== undefined);
+      const part = String(wanted.parts.length);
+      wanted.parts.push(Number(part));
+      wanted.takenBytes += how === 'answer' ? 0 : 10;
+      if (how === 'answer') writer.answer(part);
+      else writer.write(part, 10);
+      if (how === 'flush') writer.flush();
+    };
+    const { readers, turns } = writersOn(all, () => left.splice(0, 2).forEach(act));
+    for (const to of all.keys()) act({ to, how: 'write' });
+    while (turns.length > 0) turns.shift()?.();
+    const found = readers.map(({ seen: { frames, takenBytes } }) => ({
+      parts: frames.flatMap((frame) => JSON.parse(frame)),
+      takenBytes,
+    }));
+    assert.deepStrictEqual(found, expected);
+  });
+  t.doesNotThrow(() => fc.assert(isWhole, { numRuns: 300 }), 'nothing is lost, reordered or reported twice');
 });
