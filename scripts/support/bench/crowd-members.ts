@@ -89,11 +89,10 @@ export async function openPage(options: MemberOptions): Promise<Member & { reado
   store.subscribe(() => {
     if (store.state.people !== people) void lookUpShown(app);
     ({ people } = store.state);
-    for (const {
-      id,
-      window: { messages },
-    } of store.state.conversations.values()) {
+    for (const { id, lastSequence, window } of store.state.conversations.values()) {
       const last = known.get(id) ?? 0;
+      if (lastSequence <= last) continue;
+      const { messages } = window;
       for (const { text, sequence } of messages.slice(
         messages.findLastIndex(({ sequence }) => sequence <= last) + 1,
       )) {

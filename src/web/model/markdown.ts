@@ -34,7 +34,7 @@ const markdown = new Marked({
 });
 
 /** Most messages are one line without any of these, and need no parser. */
-const mayHaveMarkup = /[*_~`[<\\\n\r]|^\s*[-+>#\d]/;
+const mayHaveMarkup = /[*_~`[<\\\n\r]|^\s*(?:[-+>#]|\d+[.)](?!\S))/;
 
 /** Deeper levels stay as they were written. */
 const deepest = 8;

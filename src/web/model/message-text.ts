@@ -5,6 +5,7 @@ import {
   everyone,
   findMentions,
   likelyName,
+  mayMention,
   mentionSign,
   mentionWord,
   normalizeName,
@@ -92,6 +93,7 @@ function visible(text: string): string {
 
 /** Whether the text mentions the user or everyone. */
 export function mentionsUser(text: string, me: string): boolean {
+  if (!mayMention(text)) return false;
   const wanted = normalizeName(me);
   return findMentions(text).some(
     ({ names, isEveryone }) => isEveryone || names.map(normalizeName).includes(wanted),

@@ -50,6 +50,8 @@ t.test('markdown: lists, quotes, code, tables and headings', async (t) => {
     { list: [['one'], ['strong(two)', { list: [['three']], first: null }]], first: null },
   ]);
   t.same(read('3. c\n4. d'), [{ list: [['c'], ['d']], first: 3 }]);
+  t.same(read(' 12) c'), [{ list: [['c']], first: 12 }]);
+  t.same(read('1.5 times'), ['1.5 times']);
   t.same(read('> said\n> so\n\nyes'), [{ quote: ['said\nso'] }, 'yes']);
   t.same(read('```ts\nif (a) {\n  b\n}\n```'), [{ code: 'if (a) {\n  b\n}', language: 'ts' }]);
   t.same(read('|a|b|\n|-|-|\n|1|`2`|'), [
