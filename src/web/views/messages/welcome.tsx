@@ -61,9 +61,10 @@ export function Welcome({ conversation }: { readonly conversation: Conversation 
   );
 }
 
-function PeopleHere({ me }: { readonly me: string }): JSX.Element {
+function PeopleHere({ me }: { readonly me: string }): JSX.Element | null {
   const { app, texts, nameOf } = useViewContext();
   const others = [...useSelect((state) => state.online)].filter((name) => name !== me);
+  if (useSelect((state) => state.isLargeTeam)) return null;
   return (
     <div class="chips">
       <span class="hint">{others.length === 0 ? texts.chat.nobodyHere : texts.chat.here}</span>
