@@ -2,6 +2,9 @@ import { limits } from '../base/limits.ts';
 import type { AccountId, ConversationId } from '../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView } from '../chat/vocabulary/view.ts';
 
+/** `direct`: groups bring no contacts. */
+export type ContactScope = 'contacts' | 'direct';
+
 /**
  * Finds an account's contacts among some accounts: itself, and those who share a direct conversation or a small group with it. Searches each
  * group once, however many of its members ask, so it does not notice later changes of the group.
@@ -16,9 +19,10 @@ export class ContactFinder {
     this.#among = among;
   }
 
-  of(account: AccountId): ReadonlySet<AccountId> {
+  of(account: AccountId, scope: ContactScope): ReadonlySet<AccountId> {
     const contacts = new Set(this.#select([account]));
     for (const conversation of this.#view.conversationsOf(account)) {
+      if (scope === 'direct' && conversation.kind !== 'direct') continue;
       for (const member of this.#membersOf(conversation)) contacts.add(member);
     }
     return contacts;

@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { AccountId, ConversationId } from '../chat/vocabulary/types.ts';
 import type { ChatView } from '../chat/vocabulary/view.ts';
-import { ContactFinder } from './contacts.ts';
+import { ContactFinder, type ContactScope } from './contacts.ts';
 import { MemberSelection } from './member-selection.ts';
 import type { Presence } from './presence.ts';
 
@@ -31,11 +31,13 @@ export interface TypingNotice {
   readonly user: string;
 }
 
+/** With `everybody`, traffic is quadratic in the people online. */
+export type PresenceScope = 'everybody' | ContactScope;
+
 /** A connection that asked for notices. Methods must not throw. */
 export interface Watcher {
   readonly account: AccountId;
-  /** Limits presence to people who share a direct conversation or a small group. Otherwise traffic is quadratic in the people online. */
-  readonly wantsContacts?: boolean;
+  readonly scope: PresenceScope;
   /** `forms`: as in `Push`. */
   presence(notice: PresenceNotice, forms: Partial<Record<string, string>>): void;
   typing(notice: TypingNotice, forms: Partial<Record<string, string>>): void;
@@ -84,8 +86,11 @@ export class Watchers {
 
   /** Sends the list as of the last notice, which the next one continues. */
   sendAll(watcher: Watcher): void {
-    if (watcher.wantsContacts === true) {
-      const contacts = new ContactFinder(this.#options.view, this.#lastSent).of(watcher.account);
+    if (watcher.scope !== 'everybody') {
+      const contacts = new ContactFinder(this.#options.view, this.#lastSent).of(
+        watcher.account,
+        watcher.scope,
+      );
       send(watcher, completeList(namesOf(this.#lastSent, contacts)));
       return;
     }
@@ -133,9 +138,9 @@ export class Watchers {
     if (came.size + went.size === 0) return;
     const all = changeList([...went.values()], [...came.values()]);
     const finder = new ContactFinder(this.#options.view, new Map([...went, ...came]));
-    const noticesFor = ({ wantsContacts, account }: Watcher): readonly SharedNotice[] => {
-      if (wantsContacts !== true) return all;
-      const contacts = finder.of(account);
+    const noticesFor = ({ scope, account }: Watcher): readonly SharedNotice[] => {
+      if (scope === 'everybody') return all;
+      const contacts = finder.of(account, scope);
       return changeList(namesOf(went, contacts), namesOf(came, contacts));
     };
     this.#sendInSlices([...this.#selection.all()], noticesFor);

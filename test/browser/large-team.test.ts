@@ -3,7 +3,8 @@ import t from 'tap';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { connect } from '../../src/client/index.ts';
 import { smallTeamPeople } from '../../src/web/session/directory-loader.ts';
-import { inBrowser } from './support/browser-cluster.ts';
+import { until } from '../harness/until.ts';
+import { inBrowser, screenMs } from './support/browser-cluster.ts';
 import { jumpTo, registerOn } from './support/steps.ts';
 
 await inBrowser({ label: 'large-team' }, async (env) => {
@@ -49,6 +50,19 @@ await inBrowser({ label: 'large-team' }, async (env) => {
     await main.getByRole('button', { name: /Zoë Number 8/ }).waitFor();
     await stranger.send('ann', 'hello');
     await page.getByRole('navigation').getByText('Zoë Number 9', { exact: true }).waitFor();
+    await page
+      .getByRole('navigation')
+      .getByRole('link', { name: /Zoë Number 9.*online/ })
+      .waitFor();
+
+    received = '';
+    const added = await clientOf(0).ask({ op: 'add-member', group: people[7]?.group ?? '', user: 'ann' });
+    t.equal(added.kind, 'receipt');
+    await until('the page has asked for its new contacts', screenMs, () => received.includes('"complete"'));
+    t.notMatch(received, /"person7","online"/, 'the members of groups are not followed yet');
+    await main.getByRole('button', { name: 'Zoë Number 7', exact: true }).first().click();
+    await page.getByRole('dialog').getByText('@person7 · online').waitFor();
+    await page.keyboard.press('Escape');
 
     isDeaf = true;
     await author.ask({ op: 'set-profile', displayName: 'Renamed Meanwhile' });

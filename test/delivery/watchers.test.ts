@@ -1,7 +1,7 @@
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
 import { graceMs, Presence } from '../../src/delivery/presence.ts';
-import { type Watcher, Watchers } from '../../src/delivery/watchers.ts';
+import { type PresenceScope, type Watcher, Watchers } from '../../src/delivery/watchers.ts';
 import { FakeCluster } from '../harness/fake-engine.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
 import { names, World } from './support/outbox-world.ts';
@@ -26,10 +26,14 @@ function pair() {
   return { world, clock, one, two, ann, bob, cleo, group };
 }
 
-function listener(account: number): Watcher & { readonly heard: string[] } {
+function listener(
+  account: number,
+  scope: PresenceScope = 'everybody',
+): Watcher & { readonly heard: string[] } {
   const heard: string[] = [];
   return {
     account,
+    scope,
     heard,
     presence: ({ users, complete }) => {
       const told = users.map(({ name, online }) => `${online ? '+' : '-'}${name}`);
@@ -133,7 +137,7 @@ t.test('watchers: who asks for contacts learns only of them, also among hundreds
   world.apply();
   const leaves = [bob, cleo].map((account) => two.presence.connect(account));
   await clock.advance(300);
-  const watchers = Array.from({ length: 200 }, () => ({ ...listener(ann), wantsContacts: true }));
+  const watchers = Array.from({ length: 200 }, () => listener(ann, 'contacts'));
   for (const watcher of watchers) one.watchers.watch(watcher);
   for (const leave of leaves) leave();
   await clock.advance(260);
@@ -146,9 +150,30 @@ t.test('watchers: who asks for contacts learns only of them, also among hundreds
   t.same([...new Set(watchers.map(({ heard }) => heard.join()))], ['all +bob,-bob,+bob,+cleo']);
 });
 
+t.test('watchers: who asks for direct contacts learns of nobody through a group', async (t) => {
+  const { world, clock, one, two, ann, bob, cleo } = pair();
+  world.send(0, 2, 'a direct conversation');
+  world.apply();
+  const leaves = [ann, bob, cleo].map((account) => two.presence.connect(account));
+  await clock.advance(300);
+  const watchers = [listener(ann, 'direct'), listener(ann, 'contacts')];
+  for (const watcher of watchers) one.watchers.watch(watcher);
+  for (const leave of leaves.slice(1)) {
+    leave();
+    await clock.advance(300);
+  }
+  t.same(
+    watchers.map(({ heard }) => heard),
+    [
+      ['all +ann +cleo', '-cleo'],
+      ['all +ann +bob +cleo', '-bob', '-cleo'],
+    ],
+  );
+});
+
 t.test('watchers: a change costs one look at a group, however many of its members watch', async (t) => {
   const { world, clock, one, two, ann, bob, cleo } = pair();
-  const watchers = [ann, ann, bob].map((account) => ({ ...listener(account), wantsContacts: true }));
+  const watchers = [ann, ann, bob].map((account) => listener(account, 'contacts'));
   for (const watcher of watchers) one.watchers.watch(watcher);
   const group = Object(world.engine.machine.groupByName('team'));
   const looks = t.capture(group, 'members', group.members);

@@ -93,7 +93,12 @@ export class User {
     );
     const typing = (notice: TypingNotice): void => this.#showTyping(notice);
     this.#ends.push(
-      network.delivery.watchers.watch({ account: account.id, typing, presence: () => undefined }),
+      network.delivery.watchers.watch({
+        account: account.id,
+        typing,
+        scope: 'everybody',
+        presence: () => undefined,
+      }),
     );
     // Groups may have changed before the subscription began.
     await this.channels.reconcileAll();

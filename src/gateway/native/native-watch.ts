@@ -3,7 +3,13 @@
  * afterwards.
  */
 import type { AccountId } from '../../chat/vocabulary/types.ts';
-import type { PresenceNotice, TypingNotice, Watcher, Watchers } from '../../delivery/watchers.ts';
+import type {
+  PresenceNotice,
+  PresenceScope,
+  TypingNotice,
+  Watcher,
+  Watchers,
+} from '../../delivery/watchers.ts';
 import type { NativeEvent } from '../../protocol/native.ts';
 
 export interface EventWriter {
@@ -17,7 +23,7 @@ export class NativeWatch implements Watcher {
   #account: AccountId = 0;
   #end: (() => void) | null = null;
   #missed = false;
-  #wantsContacts = false;
+  #scope: PresenceScope = 'everybody';
 
   constructor(writer: EventWriter, watchers: Watchers) {
     this.#writer = writer;
@@ -28,17 +34,18 @@ export class NativeWatch implements Watcher {
     return this.#account;
   }
 
-  get wantsContacts(): boolean {
-    return this.#wantsContacts;
+  get scope(): PresenceScope {
+    return this.#scope;
   }
 
   /** Starts or restarts watching for an account; null stops. */
-  set(account: AccountId | null, wantsContacts = false): void {
+  set(account: AccountId | null, { contacts = false, direct = false } = {}): void {
     this.#end?.();
     this.#end = null;
     if (account === null) return;
     this.#account = account;
-    this.#wantsContacts = wantsContacts;
+    const limited = direct ? 'direct' : 'contacts';
+    this.#scope = contacts ? limited : 'everybody';
     this.#end = this.#watchers.watch(this);
   }
 

@@ -133,8 +133,10 @@ export class ReadService {
       case 'tokens':
         return tokens.list(account);
       // The connection itself subscribes.
-      case 'watch':
-        return { op: 'watch', on: request.on ?? true, ...(request.contacts === true && { contacts: true }) };
+      case 'watch': {
+        const { on = true, contacts = false, direct = false } = request;
+        return { op: 'watch', on, ...(contacts && { contacts }), ...(contacts && direct && { direct }) };
+      }
       case 'typing': {
         const conversation = history.conversation(account, request.with);
         if (conversation !== null) this.#options.watchers.typing(account, conversation.id);

@@ -15,6 +15,7 @@ import {
 
 const user = closed({ name: text, online: Type.Boolean() });
 const users = { users: Type.Array(user) };
+const contacts = { contacts: Type.Optional(flag), direct: Type.Optional(flag) };
 
 const quietUntilMs = Type.Optional(
   Type.Integer({
@@ -129,10 +130,13 @@ export const peopleReads = {
       errors: ['AUTH_REQUIRED'],
     },
   },
-  /** To be told on this connection who comes and goes, and who is typing. `on` false: no more. `contacts`: only of those who share a small conversation. */
+  /**
+   * To be told on this connection who comes and goes, and who is typing. `on` false: no more. `contacts`: only of those who share a small
+   * conversation, or with `direct` a direct one.
+   */
   watch: {
     scope: 'read',
-    fields: { on: Type.Optional(flag), contacts: Type.Optional(flag), ...staleness },
-    answer: { on: flag, contacts: Type.Optional(flag) },
+    fields: { on: Type.Optional(flag), ...contacts, ...staleness },
+    answer: { on: flag, ...contacts },
   },
 } as const satisfies Record<string, Operation>;

@@ -89,7 +89,7 @@ export interface AppState {
   readonly thread: OpenThread | null;
   readonly followedThreads: readonly FollowedThread[];
   readonly people: Directory;
-  /** Then `people` has only those whom the page has needed, and `online` only the user's contacts. */
+  /** Then `people` has only those whom the page has needed, and `online` only the contacts whom it may show. */
   readonly isLargeTeam: boolean;
   /** All groups that the user can see, by conversation id. */
   readonly groups: ReadonlyMap<string, GroupEntry>;

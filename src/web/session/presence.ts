@@ -5,6 +5,7 @@ import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
 import type { AppState } from '../model/app-state.ts';
 import { addTyping, applyPresence, removeTyping } from '../model/presence.ts';
+import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 import { isUnsupported } from './unsupported.ts';
 
@@ -12,6 +13,8 @@ import { isUnsupported } from './unsupported.ts';
 const typingMs = 5_000;
 /** Minimum interval between own typing notices. */
 const minNoticeMs = 2_500;
+/** How long the members of groups are still followed after a view has shown them. */
+export const lingerMs = 60_000;
 
 type PresenceClient = Pick<Client, 'onEvent' | 'watch' | 'typing' | 'ask'>;
 
@@ -21,14 +24,16 @@ export class Presence {
   readonly #clock: Clock;
   readonly #timers = new Map<string, Timer>();
   readonly #unsubscribe: () => void;
-  /** Another conversation brings other contacts. Null unless contacts are watched. */
-  #watchedConversations: number | null = null;
+  /** One at a time: a repeated request could replace a later one. */
+  readonly #requests = new Reloader(() => this.#request());
+  /** Null unless contacts are watched. Another conversation brings other contacts. */
+  #watched: { readonly conversations: number; readonly direct: boolean } | null = null;
+  #groupViews = 0;
+  #linger: Timer | null = null;
   #noticeSentMs = Number.NEGATIVE_INFINITY;
 
   constructor(client: PresenceClient, store: Store<AppState>, clock: Clock) {
-    this.#unsubscribe = store.subscribe(() => {
-      if (this.#watchedConversations !== null) void this.watch();
-    });
+    this.#unsubscribe = store.subscribe(() => this.#update());
     this.#client = client;
     this.#store = store;
     this.#clock = clock;
@@ -36,25 +41,58 @@ export class Presence {
   }
 
   /** Call after `isLargeTeam` is set. */
-  async watch(): Promise<void> {
+  watch(): Promise<void> {
+    return this.#requests.run();
+  }
+
+  /** For a view that shows the presence of people without a direct conversation. Returns the function to call when it is gone. */
+  followGroups(): () => void {
+    this.#groupViews += 1;
+    this.#update();
+    return () => {
+      this.#groupViews -= 1;
+      this.#linger?.cancel();
+      this.#linger = this.#clock.after(lingerMs, () => {
+        this.#linger = null;
+        this.#update();
+      });
+    };
+  }
+
+  #update(): void {
+    if (this.#watched !== null && !this.#isCurrent) void this.watch();
+  }
+
+  get #isCurrent(): boolean {
+    const { size } = this.#store.state.conversations;
+    return this.#watched?.conversations === size && this.#watched.direct === this.#isDirectEnough;
+  }
+
+  get #isDirectEnough(): boolean {
+    return this.#groupViews === 0 && this.#linger === null;
+  }
+
+  /** The client repeats the last request on each new connection. */
+  async #request(): Promise<void> {
     const { isLargeTeam, conversations } = this.#store.state;
     if (isLargeTeam) {
-      const watched = this.#watchedConversations;
-      // The client repeats the request on each new connection.
-      if (watched === conversations.size) return;
-      this.#watchedConversations = conversations.size;
-      const outcome = await this.#client.ask({ op: 'watch', contacts: true });
+      if (this.#isCurrent) return;
+      const before = this.#watched;
+      const direct = this.#isDirectEnough;
+      this.#watched = { conversations: conversations.size, direct };
+      const outcome = await this.#client.ask({ op: 'watch', contacts: true, direct });
       if (outcome.kind === 'receipt') return;
-      this.#watchedConversations = watched;
+      this.#watched = before;
       // Watching everybody is for older nodes only: it would add to the load of one that is too busy to answer.
       if (!isUnsupported(outcome)) return;
     }
-    this.#watchedConversations = null;
+    this.#watched = null;
     await this.#client.watch();
   }
 
   stop(): void {
     this.#unsubscribe();
+    this.#linger?.cancel();
     for (const timer of this.#timers.values()) timer.cancel();
     this.#timers.clear();
   }

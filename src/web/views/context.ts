@@ -1,7 +1,7 @@
 /** Context and hooks that all views share. */
 
 import { createContext } from 'preact';
-import { useContext, useLayoutEffect, useReducer, useRef } from 'preact/hooks';
+import { useContext, useEffect, useLayoutEffect, useReducer, useRef } from 'preact/hooks';
 import type { Reply } from '../../protocol/requests.ts';
 import type { AppState, Dialog } from '../model/app-state.ts';
 import { selectOpen } from '../model/app-state.ts';
@@ -107,6 +107,12 @@ export function reportFailure({ app, texts }: ViewContext, request: Promise<Repl
     const error = failureText(texts, reply);
     if (error !== null) app.showError(error);
   });
+}
+
+/** Makes `online` cover the members of the user's groups, also in a large team. */
+export function useGroupPresence(): void {
+  const app = useApp();
+  useEffect(() => app.chat.presence.followGroups(), [app]);
 }
 
 /** Renders again when the selected part of the state changes. */

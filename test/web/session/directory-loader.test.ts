@@ -3,7 +3,7 @@ import { limits } from '../../../src/base/limits.ts';
 import type { ClientEvent, EventListener } from '../../../src/client/types.ts';
 import { defaultSettings, initialState } from '../../../src/web/model/app-state.ts';
 import { DirectoryLoader, smallTeamPeople } from '../../../src/web/session/directory-loader.ts';
-import { Presence } from '../../../src/web/session/presence.ts';
+import { lingerMs, Presence } from '../../../src/web/session/presence.ts';
 import { Store } from '../../../src/web/session/store.ts';
 import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
 
@@ -31,12 +31,14 @@ function pageOf(accounts: number) {
   };
   const client = { ask, watch: () => ask({ op: 'watch' }), onEvent: listeners.push.bind(listeners) } as never;
   const store = new Store(initialState(defaultSettings));
+  const clock = new VirtualClock();
   return {
     node,
+    clock,
     store,
     asked,
     loader: new DirectoryLoader(client, store),
-    presence: new Presence(client, store, new VirtualClock()),
+    presence: new Presence(client, store, clock),
     shown: (name: string) => store.state.people.get(name)?.displayName,
     tell(event: ClientEvent) {
       for (const listener of listeners) listener(event);
@@ -138,11 +140,40 @@ t.test('directory: works with a node that knows none of the filters', async (t) 
   t.same(['p1500', 'p1999', 'p1501'].map(shown), ['listed', 'listed', undefined]);
 });
 
-t.test('presence: a page of a large team watches contacts, and asks once', async (t) => {
+t.test('presence: a page of a large team watches direct contacts, and asks once', async (t) => {
   const { presence, asked } = await largeTeam();
   await presence.watch();
   await presence.watch();
-  t.same(asked, [{ op: 'watch', contacts: true }]);
+  t.same(asked, [{ op: 'watch', contacts: true, direct: true }]);
+});
+
+t.test('presence: groups are followed while views need them, and for a while afterwards', async (t) => {
+  const { presence, asked, clock } = await largeTeam();
+  const askedWithin = async (ms: number) => {
+    await clock.advance(ms);
+    return asked.splice(0).map((request) => Object(request).direct);
+  };
+  const first = presence.watch();
+  const [endOne, endOther] = [presence.followGroups(), presence.followGroups()];
+  t.equal(asked.length, 1, 'a request waits for the one before it');
+  await first;
+  t.same(await askedWithin(0), [true, false]);
+  endOne();
+  t.same(await askedWithin(2 * lingerMs), []);
+  endOther();
+  t.same(await askedWithin(lingerMs - 1), []);
+  presence.followGroups()();
+  t.same(await askedWithin(lingerMs - 1), []);
+  t.same(await askedWithin(1), [true]);
+});
+
+t.test('presence: a page of a small team watches everybody, whatever it shows', async (t) => {
+  const { loader, presence, asked, clock } = pageOf(2);
+  await loader.reload();
+  await presence.watch();
+  presence.followGroups()();
+  await clock.advance(2 * lingerMs);
+  t.same(asked.slice(1), [{ op: 'watch' }]);
 });
 
 t.test('presence: a page watches everybody on an older node, but not because its node is busy', async (t) => {
@@ -155,6 +186,6 @@ t.test('presence: a page watches everybody on an older node, but not because its
   await presence.watch();
   Object.assign(node, { isDown: false, isOld: true });
   await presence.watch();
-  const contacts = { op: 'watch', contacts: true };
+  const contacts = { op: 'watch', contacts: true, direct: true };
   t.same(asked.slice(2), [contacts, contacts, { op: 'watch' }]);
 });

@@ -6,7 +6,14 @@ import { isQuiet } from '../../model/attention.ts';
 import { personOf } from '../../model/directory.ts';
 import { createInvitation } from '../../platform/browser-login.ts';
 import { errorText } from '../../texts/texts.ts';
-import { openConversation, useClose, useSelect, useTexts, useViewContext } from '../context.ts';
+import {
+  openConversation,
+  useClose,
+  useGroupPresence,
+  useSelect,
+  useTexts,
+  useViewContext,
+} from '../context.ts';
 import { Avatar } from '../controls/avatar.tsx';
 import { CopyField } from '../controls/copy-field.tsx';
 import { DialogFrame } from '../controls/dialog-frame.tsx';
@@ -23,6 +30,7 @@ export function PersonCard({ name }: { readonly name: string }): JSX.Element {
   const isMe = useSelect((state) => state.me === name);
   const isOnline = useSelect((state) => state.online.has(name));
   const isLargeTeam = useSelect((state) => state.isLargeTeam);
+  useGroupPresence();
   const act = (): void => {
     if (isMe) app.showDialog({ kind: 'account' });
     else if (close()) openConversation(app, name);
@@ -58,6 +66,7 @@ export function PersonCard({ name }: { readonly name: string }): JSX.Element {
 
 export function NewConversationDialog(): JSX.Element {
   const { app, texts } = useViewContext();
+  useGroupPresence();
   const close = useClose();
   const me = useSelect((state) => state.me);
   const [chosen, setChosen] = useState<readonly string[]>([]);

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { matchPeople } from '../../model/directory.ts';
-import { useSelect, useViewContext } from '../context.ts';
+import { useGroupPresence, useSelect, useViewContext } from '../context.ts';
 import { Avatar, StatusEmoji } from '../controls/avatar.tsx';
 import { Icon } from '../controls/icons.tsx';
 import { Picker } from '../controls/picker.tsx';
@@ -23,7 +23,7 @@ export function PeoplePicker({ label, excluded, listsAll = false, onPick, onSubm
   const { app, people } = useViewContext();
   const online = useSelect((state) => state.online);
   const [text, setText] = useState('');
-  useEffect(() => void app.chat.people.find(text.trim()), [text]);
+  useEffect(() => void app.chat.people.find(text.trim()), [text, online]);
   const skipped = new Set(excluded);
   const options = (listsAll || text !== '' ? matchPeople(people, text.trim(), online) : [])
     .filter(({ name }) => !skipped.has(name))
@@ -42,6 +42,7 @@ export function PeoplePicker({ label, excluded, listsAll = false, onPick, onSubm
 /** With the user name, because display names are not unique. */
 export function PersonLine({ name }: { readonly name: string }): JSX.Element {
   const shown = useViewContext().nameOf(name);
+  useGroupPresence();
   return (
     <>
       <Avatar name={name} showsPresence />
