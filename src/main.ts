@@ -132,7 +132,7 @@ async function main(args: Arguments): Promise<number> {
   const heapGrowth = new HeapGrowth(clock);
   node.handle.bus.onPeer((_peer, isUp) => {
     // The clients of a lost node come here.
-    if (!isUp && node.gateway.isCrowded) heapGrowth.expectSurge();
+    if (!isUp && node.gateway.hasLargeCrowd) heapGrowth.expectSurge();
   });
   keepCompiledCode();
   const reason = await Promise.race([stopRequested(), node.removed]);

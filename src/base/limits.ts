@@ -55,6 +55,8 @@ export const limits = {
   unnamedPerAccount: 2_000,
   /** Largest group whose members are notified of joins, departures and typing. */
   noticeMembers: 1_000,
+  /** From so many connections on, a node prepares its memory for a failover, and no client leaves it for the leader. */
+  largeCrowdConnections: 512,
   /** Sharing a larger group does not make two people contacts. */
   contactMembers: 250,
   /** Largest group for which clients get the cursors of all members. */

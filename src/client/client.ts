@@ -333,6 +333,7 @@ export class Client extends ClientRequests {
       status: (status) => this.#statusListeners.emit(status),
       waitingSinceMs: () => this.#queue.oldestSentMs(),
       hasRequests: () => this.#queue.size > 0,
+      hasChanges: () => this.#queue.hasNumbered,
       hasUnsentMessage: () => this.#queue.hasUnsentMessage,
       wake: (atMs) => this.#wake(atMs),
     };

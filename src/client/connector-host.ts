@@ -21,6 +21,8 @@ export interface ConnectorHost {
   /** When the oldest unanswered request was sent; null when there is none. */
   waitingSinceMs(): number | null;
   hasRequests(): boolean;
+  /** Whether a change was sent and is unanswered. */
+  hasChanges(): boolean;
   hasUnsentMessage(): boolean;
   /** Call `work` at this time or earlier. */
   wake(atMs: number): void;

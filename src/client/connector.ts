@@ -60,7 +60,11 @@ export class Connector {
     this.#random = options.random;
     this.#host = host;
     this.#rotation = new Rotation(options.random);
-    this.#leaderMove = new LeaderMove({ ...options, wake: (atMs) => host.wake(atMs) });
+    this.#leaderMove = new LeaderMove({
+      ...options,
+      hasChanges: () => host.hasChanges(),
+      wake: (atMs) => host.wake(atMs),
+    });
     const dial = (server: Server, timeouts = 0): Link => this.#dial(server, timeouts);
     const standby = new Standby({ ...options, dial, wake: (atMs) => host.wake(atMs) });
     this.#standby = standby;
@@ -139,6 +143,7 @@ export class Connector {
       if (this.#needsConnection()) this.#candidate.connect();
     }
     if (this.#leaderMove.isDue(now)) this.#moveToLeader(now);
+    else if (this.crowd > 0 && this.#leaderMove.dueMs === null) this.#planLeaderMove(now);
     this.#standby.work(this.#active, this.#candidate.link !== null);
     return this.#nextDue();
   }

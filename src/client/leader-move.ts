@@ -1,4 +1,8 @@
-/** Plans the move from a follower to the leader, which saves every request one hop. The clients of a crowded node stay, to share the load. */
+/**
+ * Plans the move from a follower to the leader, which saves every request one hop. The clients of a crowded node stay, since their
+ * handshakes would delay everybody's messages. In a small crowd, those move who keep waiting for changes: busy programs, and writers on a slow node.
+ */
+import { limits } from '../base/limits.ts';
 import type { Random } from '../base/prng.ts';
 import type { Link } from './link.ts';
 import type { Server, ServerPool } from './server-pool.ts';
@@ -7,6 +11,7 @@ import { timings } from './timings.ts';
 export interface LeaderMoveOptions {
   readonly pool: ServerPool;
   readonly random: Random;
+  readonly hasChanges: () => boolean;
   readonly wake: (atMs: number) => void;
 }
 
@@ -33,15 +38,15 @@ export class LeaderMove {
   /** Plans a move after `notBeforeMs`, with a random delay, if the active connection is not to the leader. */
   plan(active: Link | null, notBeforeMs: number): void {
     this.#dueMs = null;
-    if (leaderElsewhere(active) === null) return;
+    if (active === null || this.#leaderToMoveTo(active) === null) return;
     const { min, spread } = timings.moveMs;
-    this.#planAt(notBeforeMs + min + this.#options.random.below(spread));
+    this.#planAt(notBeforeMs + min + this.#options.random.below(spread + active.slackMs));
   }
 
   /** The server to connect to now, or null. Plans the next attempt, which `plan` or `cancel` replaces. */
   begin(active: Link | null, now: number): Server | null {
     this.#dueMs = null;
-    const leader = leaderElsewhere(active);
+    const leader = active === null ? null : this.#leaderToMoveTo(active);
     const server = leader === null ? undefined : this.#options.pool.byId(leader);
     if (server === undefined) return null;
     this.#planAt(Math.max(now + timings.moveRetryMs, server.notBeforeMs));
@@ -50,12 +55,13 @@ export class LeaderMove {
     return server.notBeforeMs > now ? null : server;
   }
 
+  #leaderToMoveTo({ crowd, leader, node }: Link): number | null {
+    const mayMove = crowd === 0 || (crowd < limits.largeCrowdConnections && this.#options.hasChanges());
+    return mayMove && leader !== node ? leader : null;
+  }
+
   #planAt(atMs: number): void {
     this.#dueMs = atMs;
     this.#options.wake(atMs);
   }
-}
-
-function leaderElsewhere(active: Link | null): number | null {
-  return active === null || active.crowd > 0 || active.leader === active.node ? null : active.leader;
 }

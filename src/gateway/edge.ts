@@ -5,6 +5,7 @@
 
 import type { Clock } from '../base/clock.ts';
 import type { ClusterConfig } from '../base/config.ts';
+import { limits } from '../base/limits.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/prng.ts';
 import { encodeProposal, formatOf } from '../chat/commands/proposal-codec.ts';
@@ -163,7 +164,7 @@ export class Edge {
     this.#shared = this.#sharedBySessions();
     this.#unsubscribe = [
       engine.onApplied((applied) => {
-        if (this.isCrowded) recent.add(applied.events);
+        if (this.hasLargeCrowd) recent.add(applied.events);
         hub.publish(applied);
         floods.check();
         options.search?.applied(applied.events);
@@ -193,6 +194,10 @@ export class Edge {
   /** Standby connections count too. */
   get isCrowded(): boolean {
     return this.counters.nativeConnections >= crowdConnections;
+  }
+
+  get hasLargeCrowd(): boolean {
+    return this.counters.nativeConnections >= limits.largeCrowdConnections;
   }
 
   /** Whether there is a crowd, and another node that can serve it. */

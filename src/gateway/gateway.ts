@@ -98,8 +98,8 @@ export class Gateway {
     this.#descriptors.guard(this.#http.server);
   }
 
-  get isCrowded(): boolean {
-    return this.#edge.isCrowded;
+  get hasLargeCrowd(): boolean {
+    return this.#edge.hasLargeCrowd;
   }
 
   /** The more readers, the more of the thread their deliveries need (docs/decisions/clients.md). */

@@ -1,7 +1,7 @@
 /** A page on a crowded node, in a group of which it loads only the first members. */
 import t from 'tap';
 import { populate } from '../../scripts/support/bench/population.ts';
-import { crowdConnections } from '../../src/gateway/native/load-notice.ts';
+import { crowdReaders } from '../../src/delivery/deferred-events.ts';
 import type { ConversationEntry } from '../../src/protocol/requests.ts';
 import { firstMembers } from '../../src/web/session/details-loader.ts';
 import { NativeClient, newSession } from '../harness/native-client.ts';
@@ -24,7 +24,12 @@ await inBrowser({ label: 'crowd-page' }, async (env) => {
   t.test(
     'page: follows a large group on a crowded node, and keeps its read mark when that dies',
     async (t) => {
-      const size = { accounts: crowdConnections, sessions: crowdConnections, messages: 0, messageBytes: 0 };
+      const size = {
+        accounts: crowdReaders.notices,
+        sessions: crowdReaders.notices,
+        messages: 0,
+        messageBytes: 0,
+      };
       const people = await populate(env.cluster, size);
       const { id, term } = await env.cluster.leader();
       const crowd: NativeClient[] = [];

@@ -501,6 +501,33 @@ t.test('client: in a crowd, waits for a slow node, stays on a follower and delay
   t.equal(client.node, leader, 'moves when the crowd is gone');
 });
 
+for (const [what, connections, commitMs, pauseMs, moves] of [
+  ['a person stays on a follower', 100, 5, 1_000, false],
+  ['a busy program moves to the leader', 100, 5, 0, true],
+  ['a writer whose node is slow moves to the leader', 100, 3_000, 1_000, true],
+  ['nobody moves from a large one', limits.largeCrowdConnections, 3_000, 0, false],
+] as const) {
+  t.test(`client: in a small crowd, ${what}`, async (t) => {
+    const { clock, cluster, client } = await loggedIn();
+    cluster.tellUser('ann', { ev: 'load', connections });
+    cluster.setLeader(2);
+    cluster.commitMs = commitMs;
+    await clock.advance(5_000);
+    t.equal(client.node, 1);
+    let isWriting = true;
+    const written = (async () => {
+      while (isWriting) {
+        await client.send('bob', 'hi');
+        if (pauseMs > 0) await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
+      }
+    })();
+    await clock.advance(2_500);
+    t.equal(client.node, moves ? 2 : 1);
+    isWriting = false;
+    await within(clock, 5_000, written);
+  });
+}
+
 for (const [what, sends, welcomeMs, waits] of [
   ['waits long for a welcome', 'never', 30_000, true],
   ['keeps waiting for the welcome when a message is written', 'after', 30_000, true],

@@ -19,6 +19,7 @@ const quiet: ConnectorHost = {
   status: () => undefined,
   waitingSinceMs: () => null,
   hasRequests: () => false,
+  hasChanges: () => false,
   wake: () => undefined,
 };
 

@@ -18,6 +18,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/base/limits.ts': {
     'limits.outboxBytes': fewEntriesBytes,
     'limits.frameBytes': [5_000, 6_000],
+    'limits.largeCrowdConnections': few,
   },
   'src/base/packed-page.ts': { pageBytes: [64, 256] },
   'src/base/slices.ts': { sliceItems: few },

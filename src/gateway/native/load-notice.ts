@@ -1,7 +1,7 @@
 import type { NativeEvent } from '../../protocol/native.ts';
 
 /** With fewer connections, a node serves all its clients in time even if they reconnect at once. */
-export const crowdConnections = 512;
+export const crowdConnections = 32;
 
 /** Decides when a client is told how many connections its node has: from a crowd on, whenever they have doubled or halved. */
 export class LoadNotice {

@@ -23,17 +23,18 @@ t.test(
       patience.push(patienceMs);
       return new Promise((resolve) => waiting.push(resolve));
     };
+    const size = 8 * flushesPerTurn;
     const hello = { op: 'hello', v: 1, ...credentials };
-    for (let count = 0; count < crowdConnections; count++) {
+    for (let count = 0; count < size; count++) {
       const client = await NativeClient.open(node.httpPort);
       client.send(hello);
       crowd.push(client);
     }
-    await until(() => waiting.length === crowdConnections);
+    await until(() => waiting.length === size);
     const writer = await NativeClient.open(node.httpPort);
     crowd.push(writer);
     writer.send([hello, { op: 'send', to: 'ann', text: 'hi', n: 3, low: 3 }]);
-    await until(() => waiting.length > crowdConnections);
+    await until(() => waiting.length > size);
     t.strictSame(
       [patience[0], patience.at(-1)],
       [undefined, 60_000],
@@ -47,11 +48,11 @@ t.test(
       await Promise.resolve();
     }
     // Arrives when its welcome is already at the end of the queue.
-    const late = crowd[crowdConnections];
+    const late = crowd[size];
     late?.send({ op: 'ping' });
     t.match(await writer.next(({ n }) => n === 3), { ok: true });
     await late?.next(({ ev }) => ev === 'welcome');
-    t.ok(welcomed() < crowdConnections - flushesPerTurn, 'the last two are answered before many others');
+    t.ok(welcomed() < size - flushesPerTurn, 'the last two are answered before many others');
     await Promise.all(crowd.map((client) => client.next(({ ev }) => ev === 'welcome')));
   },
 );
