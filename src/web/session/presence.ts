@@ -28,6 +28,7 @@ export class Presence {
   readonly #requests = new Reloader(() => this.#request());
   /** Null unless contacts are watched. Another conversation brings other contacts. */
   #watched: { readonly conversations: number; readonly direct: boolean } | null = null;
+  #watchesEverybody = false;
   #groupViews = 0;
   #linger: Timer | null = null;
   #noticeSentMs = Number.NEGATIVE_INFINITY;
@@ -85,9 +86,9 @@ export class Presence {
       this.#watched = before;
       // Watching everybody is for older nodes only: it would add to the load of one that is too busy to answer.
       if (!isUnsupported(outcome)) return;
-    }
+    } else if (this.#watchesEverybody) return;
     this.#watched = null;
-    await this.#client.watch();
+    this.#watchesEverybody = (await this.#client.watch()).kind === 'receipt' && !isLargeTeam;
   }
 
   stop(): void {

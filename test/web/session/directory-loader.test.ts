@@ -167,13 +167,13 @@ t.test('presence: groups are followed while views need them, and for a while aft
   t.same(await askedWithin(1), [true]);
 });
 
-t.test('presence: a page of a small team watches everybody, whatever it shows', async (t) => {
-  const { loader, presence, asked, clock } = pageOf(2);
+t.test('presence: a page of a small team watches everybody, and asks until it succeeds', async (t) => {
+  const { loader, presence, node, asked, clock } = pageOf(2);
   await loader.reload();
-  await presence.watch();
+  for (node.isDown of [true, false, false]) await presence.watch();
   presence.followGroups()();
   await clock.advance(2 * lingerMs);
-  t.same(asked.slice(1), [{ op: 'watch' }]);
+  t.same(asked.slice(1), [{ op: 'watch' }, { op: 'watch' }]);
 });
 
 t.test('presence: a page watches everybody on an older node, but not because its node is busy', async (t) => {
