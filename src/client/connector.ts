@@ -143,7 +143,7 @@ export class Connector {
       if (this.#needsConnection()) this.#candidate.connect();
     }
     if (this.#leaderMove.isDue(now)) this.#moveToLeader(now);
-    else if (this.crowd > 0 && this.#leaderMove.dueMs === null) this.#planLeaderMove(now);
+    else if (this.#leaderMove.isOutdated(this.#active)) this.#planLeaderMove(now);
     this.#standby.work(this.#active, this.#candidate.link !== null);
     return this.#nextDue();
   }

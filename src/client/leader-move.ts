@@ -39,8 +39,15 @@ export class LeaderMove {
   plan(active: Link | null, notBeforeMs: number): void {
     this.#dueMs = null;
     if (active === null || this.#leaderToMoveTo(active) === null) return;
-    const { min, spread } = timings.moveMs;
-    this.#planAt(notBeforeMs + min + this.#options.random.below(spread + active.slackMs));
+    const { min, inCrowd, spread } = timings.moveMs;
+    const leastMs = active.crowd > 0 ? inCrowd : min;
+    this.#planAt(notBeforeMs + leastMs + this.#options.random.below(spread + active.slackMs));
+  }
+
+  /** In a crowd, whether the client has begun or ceased to wait for changes since `plan`. */
+  isOutdated(active: Link | null): boolean {
+    if (active === null || active.crowd === 0) return false;
+    return (this.#dueMs === null) !== (this.#leaderToMoveTo(active) === null);
   }
 
   /** The server to connect to now, or null. Plans the next attempt, which `plan` or `cancel` replaces. */

@@ -37,8 +37,11 @@ export const timings = {
   idleLeaderlessMs: 1_000,
   /** Between two switches to another node for want of a leader: doubles, minus up to half at random. */
   rotateMs: { first: 500, max: 4_000 },
-  /** Spreads the clients that move to a new leader, after it has answered what waited for the election. */
-  moveMs: { min: 80, spread: 60 },
+  /**
+   * Spreads the clients that move to a new leader, after it has answered what waited for the election. `inCrowd` replaces `min`, and outlasts
+   * the delays of a failover.
+   */
+  moveMs: { min: 80, inCrowd: 500, spread: 60 },
   moveRetryMs: 1_000,
   /** How long the previous connection may still deliver receipts after a move. */
   drainMs: 50,

@@ -503,9 +503,10 @@ t.test('client: in a crowd, waits for a slow node, stays on a follower and delay
 
 for (const [what, connections, commitMs, pauseMs, moves] of [
   ['a person stays on a follower', 100, 5, 1_000, false],
+  ['a writer who waits often but briefly stays', 100, 300, 100, false],
   ['a busy program moves to the leader', 100, 5, 0, true],
   ['a writer whose node is slow moves to the leader', 100, 3_000, 1_000, true],
-  ['nobody moves from a large one', limits.largeCrowdConnections, 3_000, 0, false],
+  ['a writer stays once it has grown large', limits.largeCrowdConnections, 3_000, 0, false],
 ] as const) {
   t.test(`client: in a small crowd, ${what}`, async (t) => {
     const { clock, cluster, client } = await loggedIn();
