@@ -1,6 +1,7 @@
 /**
  * Plans the move from a follower to the leader, which saves every request one hop. The clients of a crowded node stay, since their
- * handshakes would delay everybody's messages. In a small crowd, those move who keep waiting for changes: busy programs, and writers on a slow node.
+ * handshakes would delay everybody's messages. In a small crowd, a client that keeps waiting for changes moves: a busy program, or a writer
+ * on a slow node.
  */
 import { limits } from '../base/limits.ts';
 import type { Random } from '../base/prng.ts';
