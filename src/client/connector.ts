@@ -60,11 +60,7 @@ export class Connector {
     this.#random = options.random;
     this.#host = host;
     this.#rotation = new Rotation(options.random);
-    this.#leaderMove = new LeaderMove({
-      ...options,
-      hasChanges: () => host.hasChanges(),
-      wake: (atMs) => host.wake(atMs),
-    });
+    this.#leaderMove = new LeaderMove({ ...options, host });
     const dial = (server: Server, timeouts = 0): Link => this.#dial(server, timeouts);
     const standby = new Standby({ ...options, dial, wake: (atMs) => host.wake(atMs) });
     this.#standby = standby;

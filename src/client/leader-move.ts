@@ -5,6 +5,7 @@
  */
 import { limits } from '../base/limits.ts';
 import type { Random } from '../base/prng.ts';
+import type { ConnectorHost } from './connector-host.ts';
 import type { Link } from './link.ts';
 import type { Server, ServerPool } from './server-pool.ts';
 import { timings } from './timings.ts';
@@ -12,8 +13,7 @@ import { timings } from './timings.ts';
 export interface LeaderMoveOptions {
   readonly pool: ServerPool;
   readonly random: Random;
-  readonly hasChanges: () => boolean;
-  readonly wake: (atMs: number) => void;
+  readonly host: Pick<ConnectorHost, 'hasChanges' | 'wake'>;
 }
 
 export class LeaderMove {
@@ -64,12 +64,12 @@ export class LeaderMove {
   }
 
   #leaderToMoveTo({ crowd, leader, node }: Link): number | null {
-    const mayMove = crowd === 0 || (crowd < limits.largeCrowdConnections && this.#options.hasChanges());
+    const mayMove = crowd === 0 || (crowd < limits.largeCrowdConnections && this.#options.host.hasChanges());
     return mayMove && leader !== node ? leader : null;
   }
 
   #planAt(atMs: number): void {
     this.#dueMs = atMs;
-    this.#options.wake(atMs);
+    this.#options.host.wake(atMs);
   }
 }
