@@ -154,9 +154,9 @@ export class Link {
     if (this.welcome?.unsubscribe === true) this.send(['{"op":"unsubscribe"}']);
   }
 
-  /** Lets later timeouts allow for the time since the unanswered ping. */
+  /** The client leaves this connection. Lets later timeouts allow for the time since the unanswered ping. */
   recordSilence(nowMs: number): void {
-    if (this.pingedMs !== null && this.welcome !== null) this.#delay.observe(nowMs - this.pingedMs, nowMs);
+    if (this.pingedMs !== null && this.welcome !== null) this.#delay.abandoned(nowMs - this.pingedMs, nowMs);
   }
 
   /** Asks the node with a ping. Only for an open connection that was welcomed. */
@@ -241,7 +241,8 @@ export class Link {
   #received(text: string): void {
     if (this.#state === 'closed') return;
     this.receivedMs = this.#clock.monotonicMs();
-    if (!this.#delay.isLocal) this.recordSilence(this.receivedMs);
+    if (this.pingedMs !== null && this.welcome !== null)
+      this.#delay.silenceEnded(this.receivedMs - this.pingedMs, this.receivedMs);
     this.pingedMs = null;
     const frames = parseFrames(text);
     if (frames === null) {

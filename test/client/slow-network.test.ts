@@ -127,6 +127,21 @@ t.test('fast network: neither a slow handshake nor a stall delays the next failo
   t.equal(await outcomeWithin(400, client.send('ann', 'hello')), 'receipt');
 });
 
+t.test('fast network: a stall before the first quick answer does not delay the next failover', async (t) => {
+  const network = { roundTripMs: 100, kbitPerSecond: 10_000 };
+  const { cluster, client, outcomeWithin } = await ann(t, network);
+  network.roundTripMs = 2;
+  cluster.freeze(1);
+  const held = client.send('ann', 'hello');
+  t.equal(await outcomeWithin(500, held), 'none');
+  cluster.thaw(1);
+  t.equal(await outcomeWithin(100, held), 'receipt');
+  t.equal(await outcomeWithin(100, client.send('ann', 'hello')), 'receipt');
+  cluster.freeze(1);
+  cluster.setLeader(2);
+  t.equal(await outcomeWithin(400, client.send('ann', 'hello')), 'receipt');
+});
+
 t.test('slow network: waits for a reply behind missed messages', async (t) => {
   const { cluster, client, outcomeWithin } = await ann(t, { roundTripMs: 300, kbitPerSecond: 400 });
   for (let at = 0; at < 15; at++) cluster.post('bob', 'ann', 'x'.repeat(30_000));
