@@ -46,6 +46,8 @@ await inBrowser({ label: 'large-team' }, async (env) => {
       ['Number 600', 'Number 7'],
       'nobody else is loaded',
     );
+    await main.getByRole('heading', { name: /Welcome/ }).waitFor();
+    t.equal(await main.locator('.welcome .chips').count(), 0, 'the lobby does not guess who is here');
     await main.locator('.reaction').hover();
     await main.getByRole('button', { name: /Zoë Number 8/ }).waitFor();
     await stranger.send('ann', 'hello');
