@@ -132,7 +132,7 @@ export class Connector {
     this.#candidate.hurryForMessage();
     this.#draining.work(now);
     if (this.#active !== null) this.#checkAlive(this.#active, now, isLate);
-    if (this.#active !== null) this.#checkLeaderless(this.#active, now);
+    if (this.#active !== null) this.#checkServing(this.#active, now);
     if ((this.#candidate.connectAtMs ?? Number.POSITIVE_INFINITY) <= now) {
       // Clear it even while a candidate is tried, whose failure connects again: a deadline that stays due would cause a busy loop.
       this.#candidate.cancelPlan();
@@ -154,7 +154,8 @@ export class Connector {
     ];
     if (this.#active !== null)
       due.push(nextCheckMs(this.#active, this.#host.waitingSinceMs(), this.#isProbing));
-    if (this.#active !== null && this.#candidate.link === null) due.push(this.#leaderlessDueMs(this.#active));
+    if (this.#active !== null && this.#candidate.link === null)
+      due.push(this.#rotation.dueMs(this.#active, this.#host));
     const times = due.filter((time) => time !== null);
     return times.length === 0 ? null : Math.min(...times);
   }
@@ -368,13 +369,9 @@ export class Connector {
     this.#standby.plan();
   }
 
-  #checkLeaderless(active: Link, now: number): void {
-    const due = this.#leaderlessDueMs(active);
+  #checkServing(active: Link, now: number): void {
+    const due = this.#rotation.dueMs(active, this.#host);
     if (due !== null && now >= due) this.#rotate(active, now);
-  }
-
-  #leaderlessDueMs(active: Link): number | null {
-    return this.#rotation.dueMs(active, this.#host.hasRequests());
   }
 
   #rotate(active: Link, now: number): void {

@@ -60,6 +60,9 @@ export class Link {
   /** Node number of the leader according to this node; null while it knows none. */
   leader: number | null = null;
   leaderlessSinceMs: number | null = null;
+  /** When this node, which led, named its successor. */
+  succeededMs: number | null = null;
+  #hasLed = false;
   /** The node announced that it will close this connection, so its end is not a failure. */
   closingCode: string | null = null;
   /** Connections of a crowded node, else 0. Until the welcome, those of the previous node, whose clients may all come here. */
@@ -171,8 +174,15 @@ export class Link {
 
   setLeader(leader: number | null): void {
     this.leader = leader;
-    if (leader !== null) this.leaderlessSinceMs = null;
-    else this.leaderlessSinceMs ??= this.#clock.monotonicMs();
+    if (leader === null) {
+      this.leaderlessSinceMs ??= this.#clock.monotonicMs();
+      return;
+    }
+    this.leaderlessSinceMs = null;
+    if (leader === this.node) {
+      this.#hasLed = true;
+      this.succeededMs = null;
+    } else if (this.#hasLed) this.succeededMs ??= this.#clock.monotonicMs();
   }
 
   /** The parts are sent together at the end of this turn. */

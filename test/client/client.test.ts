@@ -529,6 +529,31 @@ for (const [what, connections, commitMs, pauseMs, moves] of [
   });
 }
 
+for (const [what, connections, commitMs, moves] of [
+  ['a small crowd leaves a former leader that does not answer', 100, 3_000, true],
+  ['a small crowd stays on a former leader that answers', 100, 80, false],
+  ['a large crowd stays on a former leader that is slow', limits.largeCrowdConnections, 3_000, false],
+] as const) {
+  t.test(`client: ${what}`, async (t) => {
+    const { clock, cluster, client } = await loggedIn();
+    cluster.tellUser('ann', { ev: 'load', connections });
+    await clock.advance(10_000);
+    const [standby = 0] = cluster.connected('silent');
+    const dials = cluster.dialled.length;
+    cluster.commitMs = commitMs;
+    const sent = client.send('bob', 'hi');
+    await clock.advance(10);
+    cluster.commitMs = 0;
+    cluster.setLeader(null);
+    cluster.setLeader(standby === 2 ? 3 : 2);
+    await clock.advance(150);
+    t.equal(client.node, moves ? standby : 1);
+    t.equal(cluster.dialled.length, dials, 'no handshake');
+    t.equal((await within(clock, moves ? 1 : 3_000, sent)).kind, 'receipt');
+    t.equal(cluster.messages.length, 1);
+  });
+}
+
 for (const [what, sends, welcomeMs, waits] of [
   ['waits long for a welcome', 'never', 30_000, true],
   ['keeps waiting for the welcome when a message is written', 'after', 30_000, true],
