@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../../src/base/prng.ts';
 import { setDiskHanging } from '../hanging-disk.ts';
 import type { NodeStatus, RealCluster } from '../real-cluster.ts';
-import { quantile, worstGapMs } from './outages.ts';
+import { longestGapMs, quantile, worstGapMs } from './outages.ts';
 import {
   type LoadContext,
   type LoadResult,
@@ -54,6 +54,8 @@ export interface DrillReport {
   readonly longestGapMs: number;
   /** The longest gap between a kill and the time when every writer was served again. Unlike `maxMs`, it excludes later stalls. */
   readonly longestFailoverMs: number;
+  /** Only with `hangs`, for each: the longest time without a message, of a client that only reads and so misses no answer. */
+  readonly readerOutagesMs?: readonly number[];
   readonly watcherReconnections: number;
   /** All failures; empty after a successful drill. */
   readonly failures: readonly string[];
@@ -74,7 +76,11 @@ export async function runDrill(cluster: RealCluster, options: DrillOptions): Pro
   const random = seededRandom(options.seed);
   const kills: Kill[] = [];
   const failures: string[] = [];
+  const arrivals: number[] = [];
   const played = await runUnderLoad(cluster, { ...options, random }, async (stage) => {
+    const [member] = stage.cast.members;
+    const reader = options.hangs && member !== undefined ? await stage.cast.session(member) : null;
+    reader?.onMessage(() => void arrivals.push(performance.now()));
     while (kills.length < options.kills && failures.length === 0) {
       await delay(between(random, calmMs));
       await killLeader(cluster, stage, {
@@ -86,8 +92,10 @@ export async function runDrill(cluster: RealCluster, options: DrillOptions): Pro
       });
     }
     await delay(calmMs.least);
+    reader?.close();
   });
-  return report(cluster, options, played, kills, failures);
+  const readerOutagesMs = kills.map((kill) => round(longestGapMs(arrivals, kill.atMs, kill.overMs)));
+  return { ...report(cluster, options, played, kills, failures), ...(options.hangs && { readerOutagesMs }) };
 }
 
 interface Killing {
