@@ -264,6 +264,10 @@ export class Connector {
   #leaderChanged(link: Link, leader: number | null): void {
     const wasRotating = this.#rotation.hasBegun(link);
     link.setLeader(leader);
+    if (this.#standby.isLink(link)) {
+      this.#active?.suspectUnlessKnown(leader);
+      this.#host.wake(this.#clock.monotonicMs());
+    }
     if (link !== this.#active) return;
     this.#pool.setLeader(leader);
     if (wasRotating && leader !== null) {

@@ -50,6 +50,8 @@ export class Link {
   pingedMs: number | null = null;
   /** See `LinkActivity`. */
   expectedMs = 0;
+  /** See `LinkActivity`. */
+  isSuspected = false;
   /** When hello was sent; null on a standby connection. */
   helloSentMs: number | null = null;
   /** Logins answered before hello was sent. */
@@ -150,6 +152,16 @@ export class Link {
     this.#unansweredPings++;
     this.send(['{"op":"ping"}']);
     this.flush();
+  }
+
+  /**
+   * Another node has announced this leader. If this one has not, it may be the leader that was replaced because it hangs. A large crowd
+   * stays patient: its node may only be overloaded.
+   */
+  suspectUnlessKnown(leader: number | null): void {
+    if (leader === null || leader === this.leader || this.crowd >= limits.largeCrowdConnections) return;
+    this.isSuspected = true;
+    if (this.pingedMs === null) this.ping();
   }
 
   /** Asks the node to send no more messages, unless it is too old for that. */
@@ -254,6 +266,7 @@ export class Link {
     if (this.pingedMs !== null && this.welcome !== null)
       this.#delay.silenceEnded(this.receivedMs - this.pingedMs, this.receivedMs);
     this.pingedMs = null;
+    this.isSuspected = false;
     const frames = parseFrames(text);
     if (frames === null) {
       this.close();

@@ -10,6 +10,8 @@ export interface LinkActivity {
   readonly expectedMs: number;
   /** Lengthens the timeouts; only a little while the client waits for an answer. */
   readonly slackMs: number;
+  /** Nothing was received since another node announced a leader that this one has not. */
+  readonly isSuspected: boolean;
 }
 
 /** `probe`: look for another connection and keep this one meanwhile. */
@@ -36,7 +38,7 @@ export function checkLiveness(
 
 /** Until then, `checkLiveness` returns `alive`. */
 export function nextCheckMs(
-  { receivedMs, pingedMs, expectedMs, slackMs }: LinkActivity,
+  { receivedMs, pingedMs, expectedMs, slackMs, isSuspected }: LinkActivity,
   waitingSinceMs: number | null,
   isProbing: boolean,
 ): number {
@@ -45,9 +47,9 @@ export function nextCheckMs(
   if (pingedMs !== null && isProbing)
     return pingedMs + timings.silentMs + Math.max(slackMs * timings.silentSlackFactor, delayMs);
   if (pingedMs !== null) {
-    const pongMs = isBusy
-      ? timings.busyPongMs + slackMs * timings.busySlackShare
-      : timings.idlePongMs + slackMs;
+    const shortMs = isSuspected ? timings.formerLeaderMs : timings.busyPongMs;
+    const pongMs =
+      isBusy || isSuspected ? shortMs + slackMs * timings.busySlackShare : timings.idlePongMs + slackMs;
     return pingedMs + Math.max(pongMs, delayMs);
   }
   return isBusy

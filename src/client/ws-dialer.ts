@@ -55,7 +55,10 @@ function dial(
     ...(secure !== null || isLoopback(host) ? { generateMask: noMask } : {}),
   };
   const scheme = secure === null ? 'ws' : 'wss';
-  const socket = new WebSocket(`${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}/ws`, options);
+  const socket = new WebSocket(
+    `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}/ws?elections`,
+    options,
+  );
   reuseFragments(socket);
   let reason = 'connection closed';
   socket.on('open', () => listener.opened());

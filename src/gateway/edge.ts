@@ -283,7 +283,8 @@ export class Edge {
   #announce(leader: number | null): void {
     this.#clusterFacts = null;
     if (leader !== null) this.counters.leaderChanges += 1;
-    this.#sendAll({ ev: 'leader', leader });
+    // Thousands of writes to standby connections would delay the failover, and their clients would not act on them.
+    this.#sendAll({ ev: 'leader', leader }, leader !== null && !this.hasLargeCrowd);
   }
 
   #announceNodes(): void {
@@ -295,8 +296,9 @@ export class Edge {
     this.#sendAll({ ev: 'nodes', nodes });
   }
 
-  #sendAll(event: NativeEvent): void {
-    for (const part of encodeNative(event)) for (const session of this.#natives) session.announce(part);
+  #sendAll(event: NativeEvent, includesStandby = false): void {
+    for (const part of encodeNative(event))
+      for (const session of this.#natives) session.announce(part, includesStandby);
   }
 
   /** Addresses for clients: voters and learners, not observers. */

@@ -92,7 +92,7 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
 
   t.test('page: a dialog says why its content could not be loaded', async (t) => {
     const { page } = await registerOn(env, 'kim', 1);
-    await page.routeWebSocket(/\/ws$/, (socket) => {
+    await page.routeWebSocket(/\/ws\b/, (socket) => {
       const server = socket.connectToServer();
       socket.onMessage((frame) =>
         server.send(`${frame}`.replace(/"op":"(profile|hooks)"/g, '"op":"members","group":"missing"')),

@@ -53,7 +53,7 @@ await inBrowser({ label: 'reading-pages' }, async (env) => {
       let received = '';
       let isAsleep = false;
       const closers: (() => Promise<void>)[] = [];
-      await page.routeWebSocket(/\/ws$/, (socket) => {
+      await page.routeWebSocket(/\/ws\b/, (socket) => {
         if (isAsleep) return void socket.close();
         closers.push(() => socket.close());
         socket.connectToServer().onMessage((frame) => {

@@ -554,6 +554,30 @@ for (const [what, connections, commitMs, moves] of [
   });
 }
 
+for (const [what, connections, hangs, moves] of [
+  ['leaves a leader that hangs', 0, true, true],
+  ['leaves a leader that hangs, also in a small crowd', 100, true, true],
+  ['stays on a former leader that answers', 100, false, false],
+  ['stays patient in a large crowd', limits.largeCrowdConnections, true, false],
+] as const) {
+  t.test(`client: after an election, a reader ${what}`, async (t) => {
+    const { clock, cluster, client } = await loggedIn();
+    const texts: string[] = [];
+    client.onMessage(({ text }) => void texts.push(text));
+    cluster.tellUser('ann', { ev: 'load', connections });
+    await clock.advance(10_000);
+    cluster.post('bob', 'ann', 'before');
+    await clock.advance(10);
+    const [standby = 0] = cluster.connected('silent');
+    if (hangs) cluster.freeze(1);
+    cluster.setLeader(standby);
+    cluster.post('bob', 'ann', 'after');
+    await clock.advance(130);
+    t.equal(client.node, moves ? standby : 1);
+    t.strictSame(texts, moves || !hangs ? ['before', 'after'] : ['before']);
+  });
+}
+
 for (const [what, sends, welcomeMs, waits] of [
   ['waits long for a welcome', 'never', 30_000, true],
   ['keeps waiting for the welcome when a message is written', 'after', 30_000, true],

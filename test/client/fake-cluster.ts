@@ -164,7 +164,7 @@ export class FakeCluster implements Dialer {
   setLeader(leader: number | null): void {
     this.#leader = leader;
     for (const connection of this.#connections) {
-      if (connection.session !== null) this.#tell(connection, { ev: 'leader', leader });
+      if (connection.session !== null || leader !== null) this.#tell(connection, { ev: 'leader', leader });
     }
     this.#serveWaiting();
   }

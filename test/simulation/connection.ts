@@ -118,6 +118,7 @@ export class Connection {
 
 class NodeEnd implements NativeSocket {
   readonly OPEN = OPEN;
+  readonly wantsElections = true;
   readyState = OPEN;
   bufferedAmount = 0;
   readonly #connection: Connection;

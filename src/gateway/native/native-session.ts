@@ -78,8 +78,9 @@ export class NativeSession {
   }
 
   /** Sends an encoded event about the cluster. */
-  announce(part: string): void {
-    if (this.#state === 'open') this.#writer.write(part);
+  announce(part: string, includesStandby: boolean): void {
+    const isStandby = this.#state === 'awaiting-hello' && this.#socket.wantsElections === true;
+    if (this.isOpen || (isStandby && includesStandby)) this.#writer.write(part);
   }
 
   /** Sends the reason, then closes. Idempotent. */

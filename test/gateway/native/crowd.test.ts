@@ -1,4 +1,5 @@
 import t from 'tap';
+import { limits } from '../../../src/base/limits.ts';
 import { flushesPerTurn } from '../../../src/gateway/native/flush-queue.ts';
 import { crowdConnections } from '../../../src/gateway/native/load-notice.ts';
 import { startNodes, until } from '../../harness/gateway.ts';
@@ -95,6 +96,19 @@ t.test('native: a node does not drain with few clients, or while it leads', asyn
     await gateway.drain();
     await t.resolves(NativeClient.join(httpPort, `late${id}`));
   }
+});
+
+t.test('native: the standby connections of a large crowd are not told of elections', async (t) => {
+  const { nodes, stop } = await startNodes(1);
+  t.teardown(stop);
+  const [node] = nodes;
+  if (node === undefined) throw new Error('expected a node');
+  const standby = await NativeClient.open(node.httpPort, {}, '/ws?elections');
+  for (let count = 1; count < limits.largeCrowdConnections; count++) await NativeClient.open(node.httpPort);
+  node.engine.setLeader(null);
+  node.engine.setLeader(node.id);
+  standby.send({ op: 'hello', v: 1, ...newSession() });
+  t.match(await standby.next(() => true), { ev: 'welcome' });
 });
 
 t.test('native: a pong says that the node is busy, but only to a crowd', async (t) => {

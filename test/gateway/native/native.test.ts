@@ -2,6 +2,7 @@ import t from 'tap';
 import { WebSocket } from 'ws';
 import { CodedError } from '../../../src/base/errors.ts';
 import { limits } from '../../../src/base/limits.ts';
+import { dialerFor } from '../../../src/client/ws-dialer.ts';
 import { memberAt } from '../../harness/fake-engine.ts';
 import { metric, startNodes, until } from '../../harness/gateway.ts';
 import { NativeClient, newSession } from '../../harness/native-client.ts';
@@ -281,6 +282,39 @@ t.test('native: reports a change of the leader', async (t) => {
   t.match(await ole.next((frame) => frame.ev === 'leader'), { leader: 2 });
   one.engine.setLeader(1);
   ole.close();
+});
+
+t.test('native: reports a new leader before hello, but only on request', async (t) => {
+  const asking = await NativeClient.open(one.httpPort, {}, '/ws?elections');
+  const plain = await NativeClient.open(one.httpPort);
+  one.engine.setLeader(null);
+  one.engine.setLeader(1);
+  for (const client of [asking, plain]) {
+    client.send({ op: 'hello', v: 1, ...newSession() });
+    await client.next(({ ev }) => ev === 'welcome');
+    client.close();
+  }
+  t.match(asking.received, [{ ev: 'leader', leader: 1 }, { ev: 'welcome' }]);
+  t.match(plain.received, [{ ev: 'welcome' }]);
+});
+
+t.test('native: the client library asks for new leaders before hello', async (t) => {
+  const frames: string[] = [];
+  const socket = dialerFor({ kind: 'plain' }).dial(
+    { host: '127.0.0.1', port: one.httpPort },
+    {
+      opened() {
+        one.engine.setLeader(2);
+        one.engine.setLeader(1);
+      },
+      received: (text) => void frames.push(text),
+      closed: () => undefined,
+    },
+    10_000,
+  );
+  t.teardown(() => socket.close());
+  await until(() => frames.length > 0);
+  t.match(frames[0], '{"ev":"leader","leader":2}');
 });
 
 t.test('native: without a quorum, refuses reads and writes and keeps the connection open', async (t) => {
