@@ -42,7 +42,6 @@ export class Connector {
   readonly #leaderMove: LeaderMove;
   readonly #draining = new DrainingLink();
   #active: Link | null = null;
-  #activeSinceMs = 0;
   #shortConnections = 0;
   /** The next connection does not follow a failure. */
   #isPlanned = true;
@@ -213,7 +212,6 @@ export class Connector {
     this.#isRefreshing = false;
     this.#pool.setLeader(welcome.leader);
     this.#active = link;
-    this.#activeSinceMs = now;
     this.#reportedUnreachable = false;
     if (old !== null) this.#replaceActive(old, now);
     const planned = this.#isPlanned;
@@ -233,7 +231,7 @@ export class Connector {
     // Without an election, the network may have been slow: a large frame would take as long on every connection.
     if (old.leader === this.#active?.leader) old.recordSilence(now);
     if (old.server !== this.#active?.server) this.#pool.failed(old.server, now);
-    this.#host.status({ kind: 'down', node: old.node ?? 0, reason: 'no answer' });
+    this.#host.status(old.downStatus('no answer', now));
   }
 
   // ——— events from nodes
@@ -329,9 +327,9 @@ export class Connector {
     this.#isPlanned = link.isClosing;
     if (!link.isClosing) this.#pool.failed(link.server, now);
     this.#shortConnections =
-      now - this.#activeSinceMs < timings.shortConnectionMs ? this.#shortConnections + 1 : 0;
+      now - link.welcomedMs < timings.shortConnectionMs ? this.#shortConnections + 1 : 0;
     this.#host.disconnected();
-    if (!link.isClosing) this.#host.status({ kind: 'down', node: link.node ?? 0, reason });
+    if (!link.isClosing) this.#host.status(link.downStatus(reason, now));
     if (this.#shortConnections > 1)
       this.#candidate.plan(now + backOffMs(this.#shortConnections, this.#random));
     else this.#candidate.connectAfter(this.#host.hasRequests() ? 0 : 1);
@@ -355,6 +353,7 @@ export class Connector {
         return;
       case 'probe':
         this.#isProbing = true;
+        active.silentSinceMs = Math.max(active.receivedMs, this.#host.waitingSinceMs() ?? 0);
         this.#candidate.connect();
         return;
       case 'dead':

@@ -10,6 +10,7 @@ import { CongestionCheck } from './congestion.ts';
 import type { NetworkDelay } from './network-delay.ts';
 import type { Dialer, Socket, SocketListener } from './ports.ts';
 import type { Server } from './server-pool.ts';
+import type { Status } from './status.ts';
 import { timings } from './timings.ts';
 
 export interface LinkListener {
@@ -52,6 +53,8 @@ export class Link {
   expectedMs = 0;
   /** See `LinkActivity`. */
   isSuspected = false;
+  /** Set while another connection is sought: the last frame, or the oldest unanswered request if that came later. */
+  silentSinceMs: number | null = null;
   /** When hello was sent; null on a standby connection. */
   helloSentMs: number | null = null;
   /** Logins answered before hello was sent. */
@@ -59,6 +62,7 @@ export class Link {
   /** Requests were sent with hello. A crowded node welcomes such connections first. */
   #isUrgent = false;
   welcome: Welcome | null = null;
+  welcomedMs = 0;
   /** Node number of the leader according to this node; null while it knows none. */
   leader: number | null = null;
   leaderlessSinceMs: number | null = null;
@@ -135,6 +139,7 @@ export class Link {
 
   welcomed(welcome: Welcome): void {
     this.welcome = welcome;
+    this.welcomedMs = this.receivedMs;
     this.setLeader(welcome.leader);
     // Opening takes at least two round trips, and a welcome one.
     this.#delay.connected(Math.min(this.#openingMs / 2, this.receivedMs - (this.helloSentMs ?? 0)));
@@ -172,6 +177,11 @@ export class Link {
   /** The client leaves this connection. Lets later timeouts allow for the time since the unanswered ping. */
   recordSilence(nowMs: number): void {
     if (this.pingedMs !== null && this.welcome !== null) this.#delay.abandoned(nowMs - this.pingedMs, nowMs);
+  }
+
+  downStatus(reason: string, nowMs: number): Status {
+    const silence = this.silentSinceMs === null ? {} : { silentMs: nowMs - this.silentSinceMs };
+    return { kind: 'down', node: this.node ?? 0, reason, ...silence };
   }
 
   /** Asks the node with a ping. Only for an open connection that was welcomed. */
@@ -267,6 +277,7 @@ export class Link {
       this.#delay.silenceEnded(this.receivedMs - this.pingedMs, this.receivedMs);
     this.pingedMs = null;
     this.isSuspected = false;
+    this.silentSinceMs = null;
     const frames = parseFrames(text);
     if (frames === null) {
       this.close();

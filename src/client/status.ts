@@ -13,8 +13,8 @@ export type Status =
   | { readonly kind: 'leader'; readonly leader: number }
   /** The connected node knows no leader. */
   | { readonly kind: 'electing' }
-  /** The connection in use broke or timed out. */
-  | { readonly kind: 'down'; readonly node: number; readonly reason: string }
+  /** The connection in use broke or timed out. `silentMs`: for how long it had been silent, if that was noticed first. */
+  | { readonly kind: 'down'; readonly node: number; readonly reason: string; readonly silentMs?: number }
   /** Every known node failed since the last connection. Reported once until the next connection. */
   | { readonly kind: 'unreachable'; readonly reason: string }
   /** The session is gone and the user logged out; its unanswered changes ended as unknown. */

@@ -297,6 +297,22 @@ t.test('client: leaves a node that stops responding while a request waits', asyn
   );
 });
 
+for (const [since, writes, seconds] of [
+  ['its request', true, 0.4],
+  ['the last frame, without a request', false, 4],
+] as const) {
+  t.test(`client: reports the silence of a node that hangs since ${since}`, async (t) => {
+    const { clock, cluster, client, statuses } = await loggedIn();
+    cluster.freeze(1);
+    cluster.setLeader(2);
+    await clock.advance(1_000);
+    if (writes) void client.send('bob', 'hi');
+    await clock.advance(4_000);
+    const { silentMs } = Object(statuses.find(({ kind }) => kind === 'down'));
+    t.equal(Math.round(silentMs / 100) / 10, seconds);
+  });
+}
+
 t.test('client: detects a node that stops responding even without requests', async (t) => {
   const { clock, cluster, got, kinds } = await loggedIn();
   cluster.freeze(1);
@@ -569,6 +585,7 @@ for (const [what, connections, hangs, moves] of [
     cluster.post('bob', 'ann', 'before');
     await clock.advance(10);
     const [standby = 0] = cluster.connected('silent');
+    cluster.tellsStandbys = true;
     if (hangs) cluster.freeze(1);
     cluster.setLeader(standby);
     cluster.post('bob', 'ann', 'after');

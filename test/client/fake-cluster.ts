@@ -81,6 +81,8 @@ export class FakeCluster implements Dialer {
   losesLastParts = 0;
   /** False: like nodes of the first release. */
   knowsUnsubscribe = false;
+  /** Announces new leaders on connections without a hello. False: like nodes of the first release. */
+  tellsStandbys = false;
 
   constructor(clock: VirtualClock, nodes = 3) {
     this.#clock = clock;
@@ -164,7 +166,8 @@ export class FakeCluster implements Dialer {
   setLeader(leader: number | null): void {
     this.#leader = leader;
     for (const connection of this.#connections) {
-      if (connection.session !== null || leader !== null) this.#tell(connection, { ev: 'leader', leader });
+      const isTold = connection.session !== null || (this.tellsStandbys && leader !== null);
+      if (isTold) this.#tell(connection, { ev: 'leader', leader });
     }
     this.#serveWaiting();
   }

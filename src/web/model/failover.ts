@@ -53,10 +53,12 @@ export class FailoverMonitor {
 
   update(status: Status): void {
     switch (status.kind) {
-      case 'down':
+      case 'down': {
         this.#node = null;
-        this.#set({ kind: 'connecting', node: status.node, sinceMs: this.#extendOutage(status.node) });
+        const sinceMs = this.#extendOutage(status.node, status.silentMs);
+        this.#set({ kind: 'connecting', node: status.node, sinceMs });
         return;
+      }
       case 'unreachable': {
         this.#outage ??= { node: null, sinceMs: this.#nowMs(), retried: 0 };
         const { node, sinceMs } = this.#outage;
@@ -112,9 +114,9 @@ export class FailoverMonitor {
   }
 
   /** Starts an outage, or extends the current one. Returns when it began. */
-  #extendOutage(node: number | null): number {
+  #extendOutage(node: number | null, silentMs = 0): number {
     if (this.#outage === null) this.#unknownOutcomes = 0;
-    const sinceMs = this.#outage?.sinceMs ?? this.#nowMs();
+    const sinceMs = this.#outage?.sinceMs ?? this.#nowMs() - silentMs;
     this.#outage = {
       node: node ?? this.#outage?.node ?? null,
       sinceMs,

@@ -41,6 +41,14 @@ t.test(
   },
 );
 
+t.test('failover status: the outage includes the silence of a node that hangs', async (t) => {
+  const { monitor, world, last } = watched();
+  monitor.update({ kind: 'down', node: 2, reason: 'no answer', silentMs: 500 });
+  world.nowMs += 1;
+  monitor.update({ kind: 'connected', node: 1, leader: 1, planned: false });
+  t.match(last(), { kind: 'recovered', outageMs: 501 });
+});
+
 t.test('failover status: reports the number of unknown outcomes', async (t) => {
   const { monitor, last } = watched(1);
   monitor.update({ kind: 'down', node: 2, reason: '' });
