@@ -15,7 +15,7 @@ import { BareFanOut } from './support/bench/bare-fan-out.ts';
 import { compare, comparisonTable } from './support/bench/comparison.ts';
 import { comparisonPicture } from './support/bench/comparison-picture.ts';
 import { conclaveTarget } from './support/bench/conclave-target.ts';
-import { measureCrowd } from './support/bench/crowd.ts';
+import { type CrowdPlan, measureCrowd } from './support/bench/crowd.ts';
 import { measureFlood } from './support/bench/flood.ts';
 import { measureFootprint } from './support/bench/footprint.ts';
 import { measureGrowth } from './support/bench/growth.ts';
@@ -63,6 +63,7 @@ const program: Program = {
     { name: 'browsers', help: 'with --people: the clients run the code of the chat page' },
     { name: 'minimal', help: 'with --people: only the chat, with readers that take little CPU time' },
     { name: 'stop', help: 'with --people: stop the node with SIGTERM instead of SIGKILL' },
+    { name: 'hang', help: 'with --people: pause the node with SIGSTOP instead of killing it' },
     { name: 'production', help: 'with --people: the profile "production"; all clients share one address' },
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
     { name: 'files', value: 'F', help: 'with --growth: it also holds F small files (default 0)' },
@@ -88,7 +89,7 @@ const warmUpMs = 1_000;
 const { numbers, json, mode, picture, crowd, crowdConfig } = readCommandLine(program, (args) => ({
   mode: modeOf(args),
   picture: args.text('picture'),
-  crowd: { browsers: args.has('browsers'), signal: args.has('stop') ? 'SIGTERM' : 'SIGKILL' } as const,
+  crowd: { browsers: args.has('browsers'), signal: signalOf(args) },
   crowdConfig: args.has('production') ? { profile: 'production' } : {},
   numbers: {
     'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
@@ -140,12 +141,20 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
   if (isGiven('files') && !isGiven('growth')) throw new CodedError('USAGE', '--files needs --growth');
-  const ofCrowd = isGiven('people') ? undefined : ['browsers', 'minimal', 'stop', 'production'].find(isGiven);
+  const ofCrowd = isGiven('people')
+    ? undefined
+    : ['browsers', 'minimal', 'stop', 'hang', 'production'].find(isGiven);
   if (ofCrowd !== undefined) throw new CodedError('USAGE', `--${ofCrowd} needs --people`);
-  const ofLibrary = isGiven('minimal') ? ['browsers', 'stop'].find(isGiven) : undefined;
+  const ofLibrary = isGiven('minimal') ? ['browsers', 'stop', 'hang'].find(isGiven) : undefined;
   if (ofLibrary !== undefined)
     throw new CodedError('USAGE', `--minimal and --${ofLibrary} exclude each other`);
   return first?.[1] ?? throughputOnly;
+}
+
+function signalOf(given: Arguments): CrowdPlan['signal'] {
+  if (!given.has('hang')) return given.has('stop') ? 'SIGTERM' : 'SIGKILL';
+  if (given.has('stop')) throw new CodedError('USAGE', '--hang and --stop exclude each other');
+  return 'SIGSTOP';
 }
 
 function onCluster<Result>(

@@ -30,6 +30,7 @@ t.test('bench: refuses flags that would be ignored', async (t) => {
 });
 
 t.test('drill: refuses flags that do not fit together', async (t) => {
+  t.match(await run('bench', '--people', '50', '--hang', '--stop'), { code: 64, err: /exclude each other/ });
   t.match(await run('drill', '--round-trip', '9', '--damage', '1'), { code: 64, err: /exclude each other/ });
   t.match(await run('drill', '--power-cuts', '1', '--file-system', 'fat'), { code: 64, err: /not "fat"/ });
   t.match(await run('drill', '--transfers', '1', '--nodes', '1'), { code: 64, err: /needs 3 or 5 nodes/ });

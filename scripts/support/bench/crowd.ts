@@ -1,4 +1,4 @@
-/** Many people on one node over TLS: its memory, the time from sender to readers, and their return after the node is killed or stopped. */
+/** Many people on one node over TLS: its memory, the time from sender to readers, and their return after it is killed, stopped or paused. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -39,8 +39,8 @@ export interface CrowdPlan {
   readonly groups: number;
   /** Run the code of the chat page, and not only the library. */
   readonly browsers: boolean;
-  /** Ends their node. */
-  readonly signal: 'SIGKILL' | 'SIGTERM';
+  /** Ends or pauses their node. */
+  readonly signal: 'SIGKILL' | 'SIGTERM' | 'SIGSTOP';
 }
 
 /** Rounds the people up to whole groups. Rejects unless there are as many deliveries as messages and readers imply. */
@@ -192,9 +192,7 @@ async function measureFailover(
   const [nodesBeforeMs, loadBeforeMs] = await usedMs();
   const killedMs = performance.now();
   crowd.takeLatencies();
-  const exit = await cluster.end(id, signal);
-  if (signal === 'SIGTERM' && exit.code !== 0)
-    throw new Error(`the node ended with ${exit.signal ?? exit.code}`);
+  await takeAway(cluster, id, signal);
   await crowd.until('everybody is on another node', ({ byNode }) => !(0 in byNode || id in byNode));
   const allBackMs = Math.round(performance.now() - killedMs);
   const [nodesAfterMs, loadAfterMs] = await usedMs();
@@ -209,6 +207,7 @@ async function measureFailover(
   );
   const bytes = sumOf(await crowd.ask({ kind: 'report' }), 'bytes') - sumOf(before, 'bytes');
   const afterMs = crowd.takeLatencies();
+  if (signal === 'SIGSTOP') await cluster.end(id, 'SIGKILL');
   return {
     allBackMs,
     returnP50Ms: Math.round(quantile(returnMs, 0.5)),
@@ -222,6 +221,13 @@ async function measureFailover(
     mibSinceKill: Math.round(bytes / MIB),
     electionsAfterKill: (await cluster.leader()).term - term,
   };
+}
+
+async function takeAway(cluster: RealCluster, id: number, signal: CrowdPlan['signal']): Promise<void> {
+  if (signal === 'SIGSTOP') return cluster.signal(id, signal);
+  const exit = await cluster.end(id, signal);
+  if (signal === 'SIGTERM' && exit.code !== 0)
+    throw new Error(`the node ended with ${exit.signal ?? exit.code}`);
 }
 
 function standbysOf(reports: readonly CrowdReport[]): number {
