@@ -241,7 +241,10 @@ export class Connector {
     if (!('ev' in frame)) this.#forward(link, frame);
     else if (frame.ev === 'welcome') this.#welcomed(link, frame);
     else if (frame.ev === 'closing') this.#closing(link, frame);
-    else if (frame.ev === 'leader') this.#leaderChanged(link, frame.leader);
+    else if (frame.ev === 'silent' || (frame.ev === 'leader' && link.welcome === null)) {
+      this.#active?.checkReport(frame);
+      this.#host.wake(this.#clock.monotonicMs());
+    } else if (frame.ev === 'leader') this.#leaderChanged(link, frame.leader);
     else if (frame.ev === 'nodes') this.#pool.learn(frame.nodes);
     else if (frame.ev === 'load') this.#setCrowd(link, frame.connections);
     else if (frame.ev !== 'pong') this.#forward(link, frame);
@@ -262,10 +265,6 @@ export class Connector {
   #leaderChanged(link: Link, leader: number | null): void {
     const wasRotating = this.#rotation.hasBegun(link);
     link.setLeader(leader);
-    if (this.#standby.isLink(link)) {
-      this.#active?.suspectUnlessKnown(leader);
-      this.#host.wake(this.#clock.monotonicMs());
-    }
     if (link !== this.#active) return;
     this.#pool.setLeader(leader);
     if (wasRotating && leader !== null) {

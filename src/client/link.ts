@@ -7,6 +7,7 @@ import { limits } from '../base/limits.ts';
 import { isCompactFrame, jsonOf, type Part, packCompact, unpackCompact } from '../protocol/compact-frames.ts';
 import type { NativeFrame, Pong, Welcome } from '../protocol/native.ts';
 import { CongestionCheck } from './congestion.ts';
+import { type FaultReport, suggestsHang } from './liveness.ts';
 import type { NetworkDelay } from './network-delay.ts';
 import type { Dialer, Socket, SocketListener } from './ports.ts';
 import type { Server } from './server-pool.ts';
@@ -42,17 +43,16 @@ export class Link {
   #flushQueued = false;
   #openingMs = 0;
   #helloTimeoutMs = 0;
-  #unansweredPings = 0;
   #lastPingMs = 0;
   #congestion: CongestionCheck | null = null;
   /** Monotonic time of the last frame received. */
   receivedMs: number;
   /** When the unanswered ping was sent; null when there is none. */
   pingedMs: number | null = null;
-  /** See `LinkActivity`. */
+  /** For this and the next two, see `LinkActivity`. */
   expectedMs = 0;
-  /** See `LinkActivity`. */
   isSuspected = false;
+  unansweredPings = 0;
   /** Set while another connection is sought: the last frame, or the oldest unanswered request if that came later. */
   silentSinceMs: number | null = null;
   /** When hello was sent; null on a standby connection. */
@@ -101,7 +101,7 @@ export class Link {
 
   /** A pong is still on its way, so other answers may be too. */
   get awaitsPong(): boolean {
-    return this.#unansweredPings > 0;
+    return this.unansweredPings > 0;
   }
 
   get isClosing(): boolean {
@@ -154,17 +154,14 @@ export class Link {
     this.pingedMs = this.#clock.monotonicMs();
     this.#lastPingMs = this.pingedMs;
     this.expectedMs = this.#delay.expectedMs(this.pingedMs);
-    this.#unansweredPings++;
+    this.unansweredPings++;
     this.send(['{"op":"ping"}']);
     this.flush();
   }
 
-  /**
-   * Another node has announced this leader. If this one has not, it may be the leader that was replaced because it hangs. A large crowd
-   * stays patient: its node may only be overloaded.
-   */
-  suspectUnlessKnown(leader: number | null): void {
-    if (leader === null || leader === this.leader || this.crowd >= limits.largeCrowdConnections) return;
+  /** Pings the node, and shortens the time for its pong, if another node's report suggests that it hangs. */
+  checkReport(report: FaultReport): void {
+    if (!suggestsHang(report, this)) return;
     this.isSuspected = true;
     if (this.pingedMs === null) this.ping();
   }
@@ -293,7 +290,7 @@ export class Link {
   #pongReceived(pong: Pong): void {
     this.#congestion?.answered(pong, this.receivedMs);
     this.#congestion = null;
-    if (--this.#unansweredPings === 0) this.#delay.answered(this.receivedMs - this.#lastPingMs);
+    if (--this.unansweredPings === 0) this.#delay.answered(this.receivedMs - this.#lastPingMs);
   }
 
   #lost(reason: string): void {

@@ -1,4 +1,6 @@
 /** When to ping a silent connection, and when to give it up. Pure. */
+import { limits } from '../base/limits.ts';
+import type { NativeEvent } from '../protocol/native.ts';
 import { timings } from './timings.ts';
 
 export interface LinkActivity {
@@ -10,8 +12,9 @@ export interface LinkActivity {
   readonly expectedMs: number;
   /** Lengthens the timeouts; only a little while the client waits for an answer. */
   readonly slackMs: number;
-  /** Nothing was received since another node announced a leader that this one has not. */
+  /** Nothing was received since a report that `suggestsHang`. */
   readonly isSuspected: boolean;
+  readonly unansweredPings: number;
 }
 
 /** `probe`: look for another connection and keep this one meanwhile. */
@@ -31,7 +34,8 @@ export function checkLiveness(
   if (nowMs < nextCheckMs(signs, waitingSinceMs, isProbing)) return 'alive';
   if (signs.pingedMs === null) return 'ping';
   if (isProbing) return 'dead';
-  // In a hidden tab every check can be late, so lateness excuses only a limited silence.
+  // In a hidden tab every check can be late, so lateness excuses only a limited silence, and a suspect only once.
+  if (signs.isSuspected && signs.unansweredPings > 1) return 'probe';
   const excusedMs = timings.silentMs + signs.slackMs * timings.silentSlackFactor;
   return isLate && signs.pingedMs - signs.receivedMs < excusedMs ? 'ping' : 'probe';
 }
@@ -47,7 +51,7 @@ export function nextCheckMs(
   if (pingedMs !== null && isProbing)
     return pingedMs + timings.silentMs + Math.max(slackMs * timings.silentSlackFactor, delayMs);
   if (pingedMs !== null) {
-    const shortMs = isSuspected ? timings.formerLeaderMs : timings.busyPongMs;
+    const shortMs = isSuspected ? timings.suspectPongMs : timings.busyPongMs;
     const pongMs =
       isBusy || isSuspected ? shortMs + slackMs * timings.busySlackShare : timings.idlePongMs + slackMs;
     return pingedMs + Math.max(pongMs, delayMs);
@@ -55,4 +59,16 @@ export function nextCheckMs(
   return isBusy
     ? Math.max(receivedMs, waitingSinceMs) + timings.busySilenceMs
     : receivedMs + timings.idleSilenceMs + slackMs;
+}
+
+/** What a node tells its standby connections. */
+export type FaultReport = Extract<NativeEvent, { readonly ev: 'leader' | 'silent' }>;
+
+/** A leader that the node in use has not announced may have replaced it. Under a large crowd, overload alone can cause an election. */
+export function suggestsHang(
+  report: FaultReport,
+  inUse: { readonly node: number | null; readonly leader: number | null; readonly crowd: number },
+): boolean {
+  if (report.ev === 'silent') return report.node === inUse.node;
+  return report.leader !== inUse.leader && inUse.crowd < limits.largeCrowdConnections;
 }

@@ -35,7 +35,9 @@ export const timings = {
   /** How long a node may know no leader before the client tries another one, with and without an unanswered request. */
   leaderlessMs: 500,
   idleLeaderlessMs: 1_000,
-  /** How long a former leader may take for a pong, or for an older request, once its successor is known. */
+  /** Until the pong of a node that another one's report makes suspect. */
+  suspectPongMs: 100,
+  /** How long a former leader may take to answer what it got before its successor's election. */
   formerLeaderMs: 100,
   /** Between two switches to another node for want of a leader: doubles, minus up to half at random. */
   rotateMs: { first: 500, max: 4_000 },

@@ -56,7 +56,7 @@ function dial(
   };
   const scheme = secure === null ? 'ws' : 'wss';
   const socket = new WebSocket(
-    `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}/ws?elections`,
+    `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}/ws?faults`,
     options,
   );
   reuseFragments(socket);

@@ -38,6 +38,7 @@ import type { ClusterFacts, NativeDependencies } from './native/native-dependenc
 import { NativeSession } from './native/native-session.ts';
 import type { NativeSocket } from './native/native-socket.ts';
 import { SharedEvents } from './native/shared-events.ts';
+import { SilentNodes } from './native/silent-nodes.ts';
 import { Utilization } from './native/utilization.ts';
 import { limitReads } from './reads/limited-store.ts';
 import type { SearchPort } from './reads/message-search.ts';
@@ -89,6 +90,7 @@ export class Edge {
   readonly #retention: RetentionScheduler;
   readonly #seen: SeenRecorder;
   readonly #sharedAddresses: SharedAddresses;
+  readonly #silentNodes: SilentNodes;
   readonly #options: EdgeOptions;
   readonly #natives = new Set<NativeSession>();
   readonly #shared: NativeDependencies;
@@ -162,6 +164,9 @@ export class Edge {
       proposeOwn: this.service.proposeOwn,
     });
     this.#shared = this.#sharedBySessions();
+    this.#silentNodes = new SilentNodes(clock, bus, (node) =>
+      this.#send(this.#natives, { ev: 'silent', node }, 'standby'),
+    );
     this.#unsubscribe = [
       engine.onApplied((applied) => {
         if (this.hasLargeCrowd) recent.add(applied.events);
@@ -175,6 +180,7 @@ export class Edge {
       engine.onLeader((leader) => this.#announce(leader)),
       engine.onMembers(() => this.#announceNodes()),
       () => floods.stop(),
+      () => this.#silentNodes.stop(),
       presence.onLeave((account) => this.#seen.left(account)),
     ];
   }
@@ -184,6 +190,7 @@ export class Edge {
     this.#natives.add(session);
     socket.once('close', () => this.#natives.delete(session));
     if (this.#leaving) session.close('GOING_AWAY');
+    for (const node of this.#silentNodes.current) this.#send([session], { ev: 'silent', node }, 'standby');
   }
 
   /** Counts a native connection, which can resume a session. */
@@ -283,8 +290,10 @@ export class Edge {
   #announce(leader: number | null): void {
     this.#clusterFacts = null;
     if (leader !== null) this.counters.leaderChanges += 1;
-    // Thousands of writes to standby connections would delay the failover, and their clients would not act on them.
-    this.#sendAll({ ev: 'leader', leader }, leader !== null && !this.hasLargeCrowd);
+    this.#send(this.#natives, { ev: 'leader', leader }, 'open');
+    // Thousands of further writes would delay the failover, and those clients would not act on them.
+    if (leader !== null && !this.hasLargeCrowd)
+      this.#send(this.#natives, { ev: 'leader', leader }, 'standby');
   }
 
   #announceNodes(): void {
@@ -293,12 +302,11 @@ export class Edge {
     const text = JSON.stringify(nodes);
     if (text === this.#announcedNodes) return;
     this.#announcedNodes = text;
-    this.#sendAll({ ev: 'nodes', nodes });
+    this.#send(this.#natives, { ev: 'nodes', nodes }, 'open');
   }
 
-  #sendAll(event: NativeEvent, includesStandby = false): void {
-    for (const part of encodeNative(event))
-      for (const session of this.#natives) session.announce(part, includesStandby);
+  #send(sessions: Iterable<NativeSession>, event: NativeEvent, to: 'open' | 'standby'): void {
+    for (const part of encodeNative(event)) for (const session of sessions) session.announce(part, to);
   }
 
   /** Addresses for clients: voters and learners, not observers. */

@@ -132,10 +132,9 @@ export function buildHttp(options: HttpOptions): FastifyInstance {
       responses.get(request.raw)?.detachSocket(request.raw.socket);
       const admission = admissions.get(request.raw);
       connections.leave(request.raw.socket);
-      const wantsElections = 'elections' in Object(request.query);
+      const wantsFaults = 'faults' in Object(request.query);
       if (admission === undefined) socket.terminate();
-      else
-        options.onSocket(new WireSocket(socket, request.raw.socket, wantsElections), request.ip, admission);
+      else options.onSocket(new WireSocket(socket, request.raw.socket, wantsFaults), request.ip, admission);
     });
     scope.get('/slash', { websocket: true, onRequest }, (socket, request) => {
       const admission = admissions.get(request.raw);

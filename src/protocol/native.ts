@@ -139,6 +139,8 @@ export type NativeEvent =
   /** All events up to `index` that concern this user have been sent: a moving floor for the client's cursor. */
   | { readonly ev: 'caught-up'; readonly index: number }
   | { readonly ev: 'leader'; readonly leader: number | null }
+  /** Only before hello, on request: this node has not heard that one for seconds. */
+  | { readonly ev: 'silent'; readonly node: number }
   /** About how many connections a crowded node has; 0 when it is not crowded any more. */
   | { readonly ev: 'load'; readonly connections: number }
   /** The members of the cluster, or where they are, have changed: all of them. */

@@ -31,7 +31,7 @@ await inBrowser({ label: 'large-team' }, async (env) => {
     let received = '';
     let isDeaf = false;
     const closers: (() => Promise<void>)[] = [];
-    await page.routeWebSocket(/\/ws\?elections$/, (socket) => {
+    await page.routeWebSocket(/\/ws\?faults$/, (socket) => {
       closers.push(() => socket.close());
       socket.connectToServer().onMessage((frame) => {
         received += frame;

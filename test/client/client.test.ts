@@ -570,28 +570,32 @@ for (const [what, connections, commitMs, moves] of [
   });
 }
 
-for (const [what, connections, hangs, moves] of [
-  ['leaves a leader that hangs', 0, true, true],
-  ['leaves a leader that hangs, also in a small crowd', 100, true, true],
-  ['stays on a former leader that answers', 100, false, false],
-  ['stays patient in a large crowd', limits.largeCrowdConnections, true, false],
+const elected = { ev: 'leader', leader: 2 };
+for (const [what, report, connections, hangs, movesAfterMs] of [
+  ['leaves a leader that was replaced and hangs', elected, 0, true, 100],
+  ['does so in a small crowd too', elected, 100, true, 100],
+  ['stays on a former leader that answers', elected, 100, false, null],
+  ['ignores an election in a large crowd', elected, limits.largeCrowdConnections, true, null],
+  ['leaves a crowded node that is silent', { ev: 'silent', node: 1 }, 8_000, true, 900],
+  ['stays on a node that is silent only to another', { ev: 'silent', node: 1 }, 8_000, false, null],
+  ['ignores the silence of a third node', { ev: 'silent', node: 4 }, 8_000, true, null],
 ] as const) {
-  t.test(`client: after an election, a reader ${what}`, async (t) => {
-    const { clock, cluster, client } = await loggedIn();
-    const texts: string[] = [];
-    client.onMessage(({ text }) => void texts.push(text));
+  t.test(`client: on a report of its standby, a reader ${what}`, async (t) => {
+    const { clock, cluster, client, got } = await loggedIn();
     cluster.tellUser('ann', { ev: 'load', connections });
-    await clock.advance(10_000);
+    await clock.advance(100_000);
     cluster.post('bob', 'ann', 'before');
     await clock.advance(10);
     const [standby = 0] = cluster.connected('silent');
-    cluster.tellsStandbys = true;
     if (hangs) cluster.freeze(1);
+    cluster.tellStandbys(report);
     cluster.setLeader(standby);
     cluster.post('bob', 'ann', 'after');
-    await clock.advance(130);
-    t.equal(client.node, moves ? standby : 1);
-    t.strictSame(texts, moves || !hangs ? ['before', 'after'] : ['before']);
+    await clock.advance(movesAfterMs ?? 2_000);
+    t.equal(client.node, 1);
+    await clock.advance(30);
+    t.equal(client.node, movesAfterMs === null ? 1 : standby);
+    t.strictSame(got, hangs && movesAfterMs === null ? ['before'] : ['before', 'after']);
   });
 }
 

@@ -81,8 +81,6 @@ export class FakeCluster implements Dialer {
   losesLastParts = 0;
   /** False: like nodes of the first release. */
   knowsUnsubscribe = false;
-  /** Announces new leaders on connections without a hello. False: like nodes of the first release. */
-  tellsStandbys = false;
 
   constructor(clock: VirtualClock, nodes = 3) {
     this.#clock = clock;
@@ -166,8 +164,7 @@ export class FakeCluster implements Dialer {
   setLeader(leader: number | null): void {
     this.#leader = leader;
     for (const connection of this.#connections) {
-      const isTold = connection.session !== null || (this.tellsStandbys && leader !== null);
-      if (isTold) this.#tell(connection, { ev: 'leader', leader });
+      if (connection.session !== null) this.#tell(connection, { ev: 'leader', leader });
     }
     this.#serveWaiting();
   }
@@ -192,6 +189,12 @@ export class FakeCluster implements Dialer {
     for (const connection of this.#connections) {
       if (this.#userOf(connection) === user) this.#tell(connection, event);
     }
+  }
+
+  /** Sends an event to every connection without a hello. */
+  tellStandbys(event: object): void {
+    for (const connection of this.#connections)
+      if (connection.session === null) this.#tell(connection, event);
   }
 
   breakUser(user: string): void {

@@ -118,7 +118,7 @@ export class Connection {
 
 class NodeEnd implements NativeSocket {
   readonly OPEN = OPEN;
-  readonly wantsElections = true;
+  readonly wantsFaults = true;
   readyState = OPEN;
   bufferedAmount = 0;
   readonly #connection: Connection;

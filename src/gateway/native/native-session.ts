@@ -77,10 +77,10 @@ export class NativeSession {
     socket.once('close', () => this.#release());
   }
 
-  /** Sends an encoded event about the cluster. */
-  announce(part: string, includesStandby: boolean): void {
-    const isStandby = this.#state === 'awaiting-hello' && this.#socket.wantsElections === true;
-    if (this.isOpen || (isStandby && includesStandby)) this.#writer.write(part);
+  /** Sends an encoded event about the cluster, if the connection is of that kind. */
+  announce(part: string, to: 'open' | 'standby'): void {
+    const isStandby = this.#state === 'awaiting-hello' && this.#socket.wantsFaults === true;
+    if (to === 'open' ? this.isOpen : isStandby) this.#writer.write(part);
   }
 
   /** Sends the reason, then closes. Idempotent. */

@@ -11,8 +11,8 @@ export interface NativeSocket {
   readonly isDirect?: boolean;
   /** Absent in simulations. */
   readonly probed?: ProbedSocket;
-  /** The client has asked to be told of new leaders before its hello, too. */
-  readonly wantsElections?: boolean;
+  /** The client has asked to be told of new leaders and silent nodes before its hello. */
+  readonly wantsFaults?: boolean;
   send(frame: string, taken?: (error?: Error) => void): void;
   /** Sends encoded frames with their headers, as `DirectWriter.write` does. Absent in simulations. */
   sendWire?(frames: Uint8Array, later: (error?: Error | null) => void): boolean;

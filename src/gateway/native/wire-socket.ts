@@ -10,13 +10,13 @@ import type { NativeSocket } from './native-socket.ts';
 import type { ProbedSocket } from './silence-watch.ts';
 
 export class WireSocket implements NativeSocket {
-  readonly wantsElections: boolean;
+  readonly wantsFaults: boolean;
   readonly #socket: WebSocket;
   readonly #stream: Socket;
   readonly #writer: DirectWriter;
 
-  constructor(socket: WebSocket, stream: Socket, wantsElections = false) {
-    this.wantsElections = wantsElections;
+  constructor(socket: WebSocket, stream: Socket, wantsFaults = false) {
+    this.wantsFaults = wantsFaults;
     this.#socket = socket;
     this.#stream = stream;
     this.#writer = new DirectWriter(stream);

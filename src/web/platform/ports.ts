@@ -8,7 +8,7 @@ export function createDialer(isSecure: boolean): Dialer {
   return {
     openMs: timings.browserDialMs,
     dial(address, listener) {
-      const socket = new WebSocket(`${isSecure ? 'wss' : 'ws'}://${hostOf(address)}/ws?elections`);
+      const socket = new WebSocket(`${isSecure ? 'wss' : 'ws'}://${hostOf(address)}/ws?faults`);
       socket.onopen = () => listener.opened();
       socket.onmessage = (event: MessageEvent<unknown>) => listener.received(String(event.data));
       // Called after every failure. Browsers do not give the reason.

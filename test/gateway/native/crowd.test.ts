@@ -103,7 +103,7 @@ t.test('native: the standby connections of a large crowd are not told of electio
   t.teardown(stop);
   const [node] = nodes;
   if (node === undefined) throw new Error('expected a node');
-  const standby = await NativeClient.open(node.httpPort, {}, '/ws?elections');
+  const standby = await NativeClient.open(node.httpPort, {}, '/ws?faults');
   for (let count = 1; count < limits.largeCrowdConnections; count++) await NativeClient.open(node.httpPort);
   node.engine.setLeader(null);
   node.engine.setLeader(node.id);

@@ -285,7 +285,7 @@ t.test('native: reports a change of the leader', async (t) => {
 });
 
 t.test('native: reports a new leader before hello, but only on request', async (t) => {
-  const asking = await NativeClient.open(one.httpPort, {}, '/ws?elections');
+  const asking = await NativeClient.open(one.httpPort, {}, '/ws?faults');
   const plain = await NativeClient.open(one.httpPort);
   one.engine.setLeader(null);
   one.engine.setLeader(1);
