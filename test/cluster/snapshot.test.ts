@@ -47,7 +47,10 @@ t.test('snapshot: a wiped node catches up during writes and serves every message
     await client.close();
     secrets.push(...stage.cast.secrets);
   });
-  texts = played.recorder.history.flatMap((event) => (event.kind === 'invoke' ? [event.text] : [])).slice(-4);
+  texts = played.recorder
+    .history()
+    .flatMap((event) => (event.kind === 'invoke' ? [event.text] : []))
+    .slice(-4);
   t.same(played.verdict.violations, []);
   t.equal(played.readFailure, null);
   t.match(played.verdict, { unknown: 0, rejected: 0 });

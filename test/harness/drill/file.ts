@@ -90,7 +90,7 @@ export async function runFile(cluster: RealCluster, options: FileDrillOptions): 
   });
   const { violations: _violations, others: _others, ...verdict } = played.verdict;
   const failures = [...course.failures, ...loadFailures(played)];
-  return report(cluster, options, course, verdict, played.recorder.history, failures);
+  return report(cluster, options, course, verdict, played.recorder.history(), failures);
 }
 
 async function transfer(

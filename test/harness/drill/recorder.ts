@@ -13,14 +13,24 @@ export interface SeenMessage {
 /** A few hundred bytes each. A longer run is refused instead of being truncated. */
 const mostEvents = 5_000_000;
 
+export const eventsPerBlock = 128;
+
 /** Records what the clients of one process do and see, in order. */
 export class Recorder {
-  readonly history: HistoryEvent[] = [];
   readonly acknowledgedAt = new Map<string, number[]>();
   readonly #conversations = new Map<string, string>();
   readonly #highestRead = new Map<string, number>();
   /** Start time of the newest acknowledged send, by writer. */
   readonly #newestBegun = new Map<string, number>();
+  /** Older events, as JSON outside the heap. Collecting a heap with all of them pauses the writers, which would count as an outage. */
+  readonly #blocks: Buffer[] = [];
+  #newest: HistoryEvent[] = [];
+
+  /** Decodes all events: call it after the measurement. */
+  history(): HistoryEvent[] {
+    const older = this.#blocks.flatMap((block) => JSON.parse(block.toString()) as HistoryEvent[]);
+    return older.concat(this.#newest);
+  }
 
   /** Runs one send and records its start and its outcome. */
   async send(client: string, n: number, to: string, text: string, run: () => Promise<Reply>): Promise<void> {
@@ -81,8 +91,10 @@ export class Recorder {
   }
 
   #add(event: HistoryEvent): void {
-    if (this.history.length >= mostEvents)
+    if (this.#blocks.length * eventsPerBlock >= mostEvents)
       throw new Error(`more than ${mostEvents} events: a shorter run, please`);
-    this.history.push(event);
+    if (this.#newest.push(event) < eventsPerBlock) return;
+    this.#blocks.push(Buffer.from(JSON.stringify(this.#newest)));
+    this.#newest = [];
   }
 }

@@ -61,7 +61,7 @@ export async function runUnderLoad(
     for (const watcher of cast.watchers) watcher.stopDisconnecting();
     await load.drain();
     const readFailure = await readEverything(cast, recorder).then(() => null, textOf);
-    return { recorder, load, cast, goesOn, readFailure, verdict: judge(recorder.history) };
+    return { recorder, load, cast, goesOn, readFailure, verdict: judge(recorder.history()) };
   } finally {
     load.stop();
     cast.close();
