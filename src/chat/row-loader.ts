@@ -7,6 +7,7 @@ import { pushCursorRow, pushSubscriptionRow } from './accounts/push-subscription
 import { ResetKeys } from './accounts/resets.ts';
 import { lobbyId, storedConversation } from './conversations/conversation.ts';
 import { ConversationKeys } from './conversations/conversations.ts';
+import { FileIndex } from './conversations/file-index.ts';
 import { importTicketRow, originRow } from './conversations/imports.ts';
 import { StoredMembers } from './conversations/members.ts';
 import { preferencesRow } from './conversations/preferences.ts';
@@ -55,7 +56,6 @@ const kinds = {
   },
   receipts: { prefix: rowPrefix.receipt, decode: decodeReceipt },
   sessions: { prefix: rowPrefix.session, decode: decodeSession },
-  fileReferences: fileReferenceRow,
   uploadLeases: uploadLeaseRow,
   guestLeases: guestLeaseRow,
   attempts: attemptRow,
@@ -83,6 +83,7 @@ const packedKinds = {
   accounts: accountRow,
   resets: resetRow,
   conversations: { prefix: rowPrefix.conversation, decode: storedConversation },
+  fileReferences: fileReferenceRow,
   amendmentHeads: amendmentHeadRow,
   amendedMessages: amendedMessageRow,
   threads: threadRow,
@@ -101,6 +102,7 @@ export type DecodedRows = {
     readonly resetKeys: ResetKeys;
     readonly conversationKeys: ConversationKeys;
     readonly threadKeys: ThreadKeys;
+    readonly fileIndex: FileIndex;
   };
 
 /** The rows of one kind that were read so far. */
@@ -124,6 +126,7 @@ export class RowLoader {
     resetKeys: new ResetKeys(),
     conversationKeys: new ConversationKeys(),
     threadKeys: new ThreadKeys(),
+    fileIndex: new FileIndex(),
   };
   readonly #byPrefix = new Map<string, Collected>();
   /** Ids of the first amended message of each conversation. */
@@ -137,6 +140,7 @@ export class RowLoader {
       [rowPrefix.reset]: this.#keys.resetKeys,
       [rowPrefix.conversation]: this.#keys.conversationKeys,
       [rowPrefix.thread]: this.#keys.threadKeys,
+      [rowPrefix.file]: this.#keys.fileIndex,
     };
     for (const [name, type] of Object.entries({ ...kinds, ...packedKinds })) {
       const rows = name in packedKinds ? new PackedMap() : [];

@@ -81,7 +81,7 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   );
   tables.senders.restore(rows.counters, rows.receipts);
   tables.sessions.restore(rows.sessions);
-  tables.files.restore(rows.fileReferences, rows.uploadLeases);
+  tables.files.restore(rows.fileReferences, rows.fileIndex, rows.uploadLeases);
   tables.leases.restore(rows.guestLeases);
   tables.lastLogins.restore(rows.lastLogins);
   tables.attempts.restore(rows.attempts);

@@ -1,11 +1,11 @@
 /** Chunks on one node's disk, as `files/<two digits>/<address>`. The address is the SHA-256 of the content, which every read verifies. */
 import { codedDisk } from '../base/coded-disk.ts';
+import { DigestTable, isDigest } from '../base/digest-table.ts';
 import type { Disk } from '../base/disk.ts';
 import { CodedError } from '../base/errors.ts';
-import { PackedMap } from '../base/packed-map.ts';
 import { Semaphore } from '../base/semaphore.ts';
 import { errorCodeOf } from '../base/system-error.ts';
-import { type ChunkAddress, isAddress, manifestBytes } from '../protocol/manifest.ts';
+import { type ChunkAddress, manifestBytes } from '../protocol/manifest.ts';
 import { addressOf } from './digest.ts';
 
 const root = 'files';
@@ -15,8 +15,8 @@ const ownFile = /^[0-9a-f]{64}(\.tmp)?$/;
 /** Each write syncs the disk, which delays the log. Concurrent writes would not be faster. */
 const maxWrites = 1;
 const maxWaitingWrites = 256;
-const pageAddresses = 256;
-const noValue = new Uint8Array(0);
+/** A start lists this many directories at once: as many as Node.js has threads for them. */
+const concurrentListings = 4;
 
 export interface ChunkStoreOptions {
   readonly disk: Disk;
@@ -37,16 +37,33 @@ async function listed(disk: Disk, directory: string): Promise<readonly string[] 
   }
 }
 
+/** In order, while the next ones are being listed. */
+async function* listings(
+  disk: Disk,
+  directories: readonly string[],
+): AsyncGenerator<readonly [directory: string, names: readonly string[] | null]> {
+  const begun: Promise<readonly string[] | null>[] = [];
+  for (const [at, directory] of directories.entries()) {
+    for (const next of directories.slice(at + begun.length, at + concurrentListings)) {
+      const listing = listed(disk, `${root}/${next}`);
+      // It is not awaited if an earlier one fails.
+      listing.catch(() => undefined);
+      begun.push(listing);
+    }
+    yield [directory, (await begun.shift()) ?? null];
+  }
+}
+
 export class ChunkStore {
   readonly #options: ChunkStoreOptions;
-  readonly #held: PackedMap;
+  readonly #held: DigestTable;
   readonly #directories: Set<string>;
   readonly #writes = new Semaphore(maxWrites, maxWaitingWrites);
   /** The latest pending change of each address. */
   readonly #changing = new Map<ChunkAddress, Promise<void>>();
   #relisting: Promise<void> | null = null;
 
-  private constructor(options: ChunkStoreOptions, held: PackedMap, directories: Set<string>) {
+  private constructor(options: ChunkStoreOptions, held: DigestTable, directories: Set<string>) {
     this.#options = options;
     this.#held = held;
     this.#directories = directories;
@@ -55,15 +72,14 @@ export class ChunkStore {
   /** Lists the stored chunks, and removes files of interrupted writes. Does not verify contents. */
   static async open(options: ChunkStoreOptions): Promise<ChunkStore> {
     const { disk } = options;
-    const held = new PackedMap();
+    const held = new DigestTable();
     const directories = new Set<string>();
-    for (const directory of (await listed(disk, root)) ?? []) {
-      if (!ownDirectory.test(directory)) continue;
-      const names = await listed(disk, `${root}/${directory}`);
+    const own = ((await listed(disk, root)) ?? []).filter((name) => ownDirectory.test(name));
+    for await (const [directory, names] of listings(disk, own)) {
       if (names === null) continue;
       directories.add(directory);
       for (const name of names) {
-        if (isAddress(name) && name.startsWith(directory)) held.set(name, noValue);
+        if (isDigest(name) && name.startsWith(directory)) held.set(name);
         else if (ownFile.test(name)) await disk.remove(`${root}/${directory}/${name}`);
       }
     }
@@ -75,7 +91,7 @@ export class ChunkStore {
   }
 
   has(address: ChunkAddress): boolean {
-    return this.#held.get(address) !== undefined;
+    return this.#held.has(address);
   }
 
   hasFreeSpace(): Promise<boolean> {
@@ -83,15 +99,8 @@ export class ChunkStore {
   }
 
   /** In order, from the first one above `after`. The store may change meanwhile. */
-  *addresses(after = ''): Generator<ChunkAddress, void, undefined> {
-    for (let last: string | undefined = after; last !== undefined; ) {
-      const page: ChunkAddress[] = [];
-      // With the space, the lower bound sorts directly after `last`.
-      for (const [address] of this.#held.entries('', `${last} `))
-        if (page.push(address) === pageAddresses) break;
-      yield* page;
-      last = page[pageAddresses - 1];
-    }
+  addresses(after = ''): Iterable<ChunkAddress> {
+    return this.#held.digests(after);
   }
 
   /** Durable once resolved. Rejects with BAD_REQUEST if the content has another address, or with LOW_SPACE. */
@@ -109,7 +118,7 @@ export class ChunkStore {
         this.#directories.delete(directoryOf(address));
         await this.#write(address, content);
       });
-      this.#held.set(address, noValue);
+      this.#held.set(address);
     });
   }
 
@@ -148,7 +157,11 @@ export class ChunkStore {
   async #forgetDeleted(): Promise<void> {
     const { disk, onLost } = this.#options;
     for (const directory of [...this.#directories]) {
-      const expected = Array.from(this.#held.entries(directory), ([address]) => address);
+      const expected: ChunkAddress[] = [];
+      for (const address of this.addresses(directory)) {
+        if (!address.startsWith(directory)) break;
+        expected.push(address);
+      }
       const names = new Set(await disk.list(`${root}/${directory}`).catch(() => expected));
       for (const address of expected) {
         if (names.has(address) || !this.has(address)) continue;

@@ -1,9 +1,10 @@
 import type { Clock } from '../base/clock.ts';
+import { DigestTable } from '../base/digest-table.ts';
 import { NumberTable } from '../base/number-table.ts';
 import { inSlices } from '../base/slices.ts';
 import { type ChunkAddress, decodeManifest } from '../protocol/manifest.ts';
 import type { ChunkStore } from './chunk-store.ts';
-import type { FileRoots } from './ports.ts';
+import type { FileRoots, ManifestList } from './ports.ts';
 
 export interface InventoryOptions {
   readonly store: ChunkStore;
@@ -27,11 +28,13 @@ export class Inventory {
   readonly #options: InventoryOptions;
   /** `FileRoots.additions` at the last `follow`. */
   #additions = -1;
-  /** The manifests of a loaded state that were not examined yet, oldest first. */
-  #backlog: ChunkAddress[] = [];
+  /** The manifests of a loaded state, oldest first. */
+  #loaded: ManifestList = [];
+  /** So many of the oldest were not examined yet. */
+  #backlog = 0;
   /** Manifests that are new, being read, or not stored here. */
   readonly #uncounted = new Set<ChunkAddress>();
-  readonly #counted = new Set<ChunkAddress>();
+  #counted = new DigestTable();
   /** How often the counted manifests list each chunk. */
   #uses = new NumberTable(1);
   /** Counted manifests, and chunks of those, that were not stored here when they were last looked for. */
@@ -48,7 +51,7 @@ export class Inventory {
   /** Whether every manifest that a message refers to now is counted, or is one of `others`. */
   isCompleteWith(others: ReadonlySet<ChunkAddress>): boolean {
     const { known, additions } = this.#options.roots;
-    if (!known || additions !== this.#additions || this.#backlog.length > 0) return false;
+    if (!known || additions !== this.#additions || this.#backlog > 0) return false;
     for (const manifest of this.#uncounted) if (!others.has(manifest)) return false;
     return true;
   }
@@ -81,8 +84,9 @@ export class Inventory {
     this.#additions = roots.additions;
     for (const manifest of added ?? []) if (this.#isDue(manifest)) this.#uncounted.add(manifest);
     if (added !== null) return;
-    this.#backlog = [...roots.referenced()];
-    if (this.#backlog.length > 0) onBacklog();
+    this.#loaded = roots.referenced();
+    this.#backlog = this.#loaded.length;
+    if (this.#backlog > 0) onBacklog();
   }
 
   /** Works on the backlog, and leaves most of the time to the chat. */
@@ -90,7 +94,7 @@ export class Inventory {
     const { clock } = this.#options;
     const startMs = clock.monotonicMs();
     await this.#step();
-    if (this.#backlog.length === 0) return idleMs;
+    if (this.#backlog === 0) return idleMs;
     return Math.min(maxPauseMs, pauseFactor * (clock.monotonicMs() - startMs));
   }
 
@@ -98,10 +102,10 @@ export class Inventory {
   async catchUp(): Promise<boolean> {
     const { roots, clock } = this.#options;
     this.follow();
-    if (this.#backlog.length > stepManifests) return false;
+    if (this.#backlog > stepManifests) return false;
     await this.#step();
     for await (const slice of inSlices([...this.#uncounted], clock)) await this.examine(slice);
-    return roots.known && this.#backlog.length === 0 && roots.addedSince(this.#additions) !== null;
+    return roots.known && this.#backlog === 0 && roots.addedSince(this.#additions) !== null;
   }
 
   /** Counts those of the manifests that are stored here. Returns their chunks that are not. */
@@ -121,7 +125,7 @@ export class Inventory {
     const { roots, clock } = this.#options;
     const isObsolete = (manifest: ChunkAddress): boolean =>
       roots.known && !roots.isReferenced(manifest) && this.#counted.has(manifest);
-    for await (const slice of inSlices(this.#counted, clock)) {
+    for await (const slice of inSlices(this.#counted.digests(), clock)) {
       for (const manifest of slice.filter(isObsolete)) {
         const chunks = await this.#chunksOf(manifest);
         if (!isObsolete(manifest)) continue;
@@ -140,7 +144,11 @@ export class Inventory {
 
   /** Takes the newest first: a node that was down lacks those. */
   async #step(): Promise<void> {
-    const manifests = this.#backlog.splice(-stepManifests);
+    const end = this.#backlog;
+    this.#backlog = Math.max(0, end - stepManifests);
+    const manifests: ChunkAddress[] = [];
+    for (let at = this.#backlog; at < end; at++) manifests.push(this.#loaded.at(at) ?? '');
+    if (this.#backlog === 0) this.#loaded = [];
     for (const manifest of manifests) this.#uncounted.add(manifest);
     await this.examine(manifests);
   }
@@ -152,7 +160,7 @@ export class Inventory {
   /** Returns the chunks that are not stored here. */
   #count(manifest: ChunkAddress, chunks: readonly ChunkAddress[]): readonly ChunkAddress[] {
     this.#uncounted.delete(manifest);
-    this.#counted.add(manifest);
+    this.#counted.set(manifest);
     for (const chunk of chunks) this.#addUses(chunk, 1);
     const lacking = [manifest, ...chunks].filter((chunk) => !this.#options.store.has(chunk));
     for (const chunk of lacking) this.#lacking.add(chunk);
@@ -170,7 +178,7 @@ export class Inventory {
 
   /** The chunks of a manifest that is lost cannot be subtracted. */
   #countAnew(): void {
-    this.#counted.clear();
+    this.#counted = new DigestTable();
     this.#uses = new NumberTable(1);
     this.#additions = -1;
     this.follow();

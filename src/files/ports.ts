@@ -1,9 +1,11 @@
 import type { ChunkAddress } from '../protocol/manifest.ts';
 
+export type ManifestList = Pick<readonly ChunkAddress[], 'length' | 'at'>;
+
 /** Port: the manifests that the applied state refers to. Valid until the next entry is applied. */
 export interface FileRoots {
-  /** By messages: every node stores all their chunks. Oldest first. */
-  referenced(): Iterable<ChunkAddress>;
+  /** By messages: every node stores all their chunks. Oldest first, possibly with repetitions. Later changes do not affect it. */
+  referenced(): ManifestList;
   isReferenced(manifest: ChunkAddress): boolean;
   /** By current uploads: their chunks must not be removed. */
   leased(): Iterable<ChunkAddress>;

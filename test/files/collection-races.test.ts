@@ -1,9 +1,12 @@
 /** Files are leased, sent and deleted, and the state is replaced, while a node collects on a slow disk. */
 import t from 'tap';
 import { silentLogger } from '../../src/base/logger.ts';
+import { PackedMap } from '../../src/base/packed-map.ts';
 import { seededRandom } from '../../src/base/prng.ts';
+import { FileIndex } from '../../src/chat/conversations/file-index.ts';
 import { defaultFileBounds, Files } from '../../src/chat/conversations/files.ts';
 import { ChangeSet } from '../../src/chat/rows/changes.ts';
+import { fileReferenceRow } from '../../src/chat/rows/file-rows.ts';
 import { pathOf } from '../../src/files/chunk-store.ts';
 import { addressOf } from '../../src/files/digest.ts';
 import { openFiles } from '../../src/files/files.ts';
@@ -20,7 +23,7 @@ const samples = Array.from({ length: 5 }, (_, id) => {
   return {
     contents: [encoded, ...chunks],
     lease: { account: 1, manifest, bytes: 1, untilMs: 1, index: id },
-    reference: { id, conversation: 'g:1', sequence: id, manifest, bytes: 1, owner: 1 },
+    reference: { id, conversation: `g:${id}`, sequence: 1, manifest, bytes: 1, owner: 1 },
   };
 });
 
@@ -64,7 +67,12 @@ async function run(seed: number) {
     const leases = samples.flatMap(({ lease }) => roots.lease(lease.account, lease.manifest) ?? []);
     roots.clear();
     await pause(600);
-    roots.restore(references, leases);
+    const [rows, index] = [new PackedMap(), new FileIndex()];
+    for (const reference of references) {
+      rows.set(fileReferenceRow.idOf(reference), fileReferenceRow.encode(reference));
+      index.add(reference);
+    }
+    roots.restore(rows, index, leases);
   };
   const chat = async (): Promise<void> => {
     for (; steps < STEPS; steps++) {

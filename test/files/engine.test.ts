@@ -205,7 +205,7 @@ for (let seed = 1; seed <= seeds; seed++) {
       () => cluster.nodes.length === 3 && cluster.nodes.every((node) => holdsAll(node, sent, cluster)),
     );
     const [one] = cluster.nodes;
-    t.equal([...(one?.chat.files.referenced() ?? [])].length, sent.length, 'each file was sent once');
+    t.equal(one?.chat.files.referenced().length, sent.length, 'each file was sent once');
     for (const sender of senders) {
       for (const manifest of [...(one?.chat.files.leased() ?? [])]) {
         await finish(cluster, sender.change({ kind: 'cancel-upload', manifest }));

@@ -2,15 +2,17 @@
  * Which manifests file messages refer to, which ones uploads have leased, and how many bytes each account uses. Chunks are on the nodes' disks,
  * outside `apply`; this state decides which of them are kept.
  */
+import { assert } from '../../base/assert.ts';
+import type { PackedMap } from '../../base/packed-map.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import { fileReferenceRow, leaseId, uploadLeaseRow } from '../rows/file-rows.ts';
+import { PackedTable } from '../rows/packed-table.ts';
 import { Table } from '../rows/table.ts';
 import type { FileId, FileReference, ManifestAddress, UploadLease } from '../vocabulary/file-types.ts';
 import type { AccountId, ConversationId } from '../vocabulary/types.ts';
-import type { FilesView } from '../vocabulary/view.ts';
+import type { FilesView, ManifestList } from '../vocabulary/view.ts';
+import { addTo, FileIndex } from './file-index.ts';
 
-/** Even an empty file takes two small files on disk. */
-const minChargedBytes = 8_192;
 /** At least this many of the newest additions are remembered. */
 const keptAdditions = 4_096;
 
@@ -27,32 +29,20 @@ export const defaultFileBounds: FileBounds = {
   expiriesPerEntry: 16,
 };
 
-/** Counts who needs a manifest. It is deleted when nobody does. */
-interface ManifestUse {
-  readonly bytes: number;
-  references: number;
-  leases: number;
-}
-
 export class Files implements FilesView {
   readonly bounds: FileBounds;
-  readonly #references: Table<FileId, FileReference>;
+  readonly #references: PackedTable<FileReference>;
   /** In order of expiry: all last equally long, and a renewed lease moves to the end. */
   readonly #leases: Table<string, UploadLease>;
-  /** Ascending by sequence. */
-  readonly #byConversation = new Map<ConversationId, Set<FileId>>();
   readonly #leaseCounts = new Map<AccountId, number>();
-  readonly #manifests = new Map<ManifestAddress, ManifestUse>();
-  /** Bytes of references and leases. */
-  readonly #bytesOf = new Map<AccountId, number>();
-  #clusterBytes = 0;
+  #index = new FileIndex();
   #additions = 0;
   /** The manifests of the newest additions. */
   #added: ManifestAddress[] = [];
   #known = true;
 
   constructor(changes: ChangeSet, bounds: FileBounds) {
-    this.#references = new Table(changes, fileReferenceRow);
+    this.#references = new PackedTable(changes, fileReferenceRow);
     this.#leases = new Table(changes, uploadLeaseRow);
     this.bounds = bounds;
   }
@@ -70,12 +60,13 @@ export class Files implements FilesView {
     return this.#known;
   }
 
-  *referenced(): Iterable<ManifestAddress> {
-    for (const [manifest, { references }] of this.#manifests) if (references > 0) yield manifest;
+  referenced(): ManifestList {
+    const [references, ids] = [this.#references.copy(), this.#index.allIds()];
+    return { length: ids.length, at: (position) => references.get(String(ids.at(position)))?.manifest };
   }
 
   isReferenced(manifest: ManifestAddress): boolean {
-    return (this.#manifests.get(manifest)?.references ?? 0) > 0;
+    return this.#index.isReferenced(manifest);
   }
 
   leased(): Iterable<ManifestAddress> {
@@ -83,11 +74,11 @@ export class Files implements FilesView {
   }
 
   has(manifest: ManifestAddress): boolean {
-    return this.#manifests.has(manifest);
+    return this.#index.has(manifest);
   }
 
   file(id: FileId): FileReference | undefined {
-    return this.#references.get(id);
+    return this.#references.get(String(id));
   }
 
   lease(account: AccountId, manifest: ManifestAddress): UploadLease | undefined {
@@ -99,12 +90,11 @@ export class Files implements FilesView {
   }
 
   bytesOf(account: AccountId): number {
-    return this.#bytesOf.get(account) ?? 0;
+    return this.#index.bytesOf(account);
   }
 
-  /** Counts each manifest once, however many messages refer to it. */
   get clusterBytes(): number {
-    return this.#clusterBytes;
+    return this.#index.clusterBytes;
   }
 
   /** Creates a lease, or renews it for its full time. */
@@ -132,31 +122,31 @@ export class Files implements FilesView {
   /** Adds the reference of a file message, which replaces its sender's lease. */
   refer(reference: FileReference): void {
     this.#references.put(reference);
-    this.#index(reference);
+    // The first reference is an addition too: from then on every node must have the file.
+    if (this.#index.add(reference)) this.#noteAddition(reference.manifest);
     this.cancel(reference.owner, reference.manifest);
   }
 
   dropConversation(conversation: ConversationId): void {
-    for (const id of this.#byConversation.get(conversation) ?? []) this.release(id);
-    this.#byConversation.delete(conversation);
+    this.releaseBelow(conversation, Number.POSITIVE_INFINITY);
   }
 
   /** Deletes the reference of a deleted message, if it has one. */
   release(id: FileId): void {
-    const reference = this.#references.get(id);
-    if (reference === undefined) return;
-    this.#references.delete(id);
-    this.#byConversation.get(reference.conversation)?.delete(id);
-    this.#count(reference.owner, reference, 'references', -1);
+    const reference = this.file(id);
+    if (reference !== undefined) this.#remove([reference]);
   }
 
   /** Deletes the references of all messages below the sequence. */
   releaseBelow(conversation: ConversationId, sequence: number): void {
-    for (const id of this.#byConversation.get(conversation) ?? []) {
-      const reference = this.#references.get(id);
-      if (reference !== undefined && reference.sequence >= sequence) return;
-      this.release(id);
+    const below: FileReference[] = [];
+    for (const id of this.#index.idsIn(conversation)) {
+      const reference = this.file(id);
+      assert(reference !== undefined, 'the index lists only references that exist');
+      if (reference.sequence >= sequence) break;
+      below.push(reference);
     }
+    this.#remove(below);
   }
 
   expire(clusterMs: number): void {
@@ -168,10 +158,11 @@ export class Files implements FilesView {
     }
   }
 
-  restore(references: readonly FileReference[], leases: readonly UploadLease[]): void {
+  /** `index` has all the references, in the order of their keys, where 10 comes before 9. */
+  restore(references: PackedMap, index: FileIndex, leases: readonly UploadLease[]): void {
     this.#references.restore(references);
-    // Keys are sorted as text: 10 comes before 9.
-    for (const reference of [...references].sort((a, b) => a.id - b.id)) this.#index(reference);
+    index.sort();
+    this.#index = index;
     this.#leases.restore([...leases].sort((a, b) => a.untilMs - b.untilMs || a.index - b.index));
     for (const lease of leases) this.#countLease(lease, 1);
     this.#known = true;
@@ -189,16 +180,13 @@ export class Files implements FilesView {
     this.#added = [];
     this.#references.clear();
     this.#leases.clear();
-    for (const index of [this.#byConversation, this.#leaseCounts, this.#manifests, this.#bytesOf])
-      index.clear();
-    this.#clusterBytes = 0;
+    this.#leaseCounts.clear();
+    this.#index = new FileIndex();
   }
 
-  #index(reference: FileReference): void {
-    const { id, conversation, owner } = reference;
-    const siblings = this.#byConversation.get(conversation) ?? new Set();
-    this.#byConversation.set(conversation, siblings.add(id));
-    this.#count(owner, reference, 'references', 1);
+  #remove(references: readonly FileReference[]): void {
+    for (const { id } of references) this.#references.delete(String(id));
+    this.#index.remove(references);
   }
 
   #noteAddition(manifest: ManifestAddress): void {
@@ -208,38 +196,6 @@ export class Files implements FilesView {
 
   #countLease(lease: UploadLease, by: 1 | -1): void {
     addTo(this.#leaseCounts, lease.account, by);
-    this.#count(lease.account, lease, 'leases', by);
+    if (this.#index.countLease(lease, by) === 1 && by > 0) this.#noteAddition(lease.manifest);
   }
-
-  #count(
-    account: AccountId,
-    { manifest, bytes }: Pick<FileReference, 'manifest' | 'bytes'>,
-    kind: 'references' | 'leases',
-    by: 1 | -1,
-  ): void {
-    const charged = chargedBytes(bytes);
-    addTo(this.#bytesOf, account, by * charged);
-    let use = this.#manifests.get(manifest);
-    if (use === undefined) {
-      use = { bytes: charged, references: 0, leases: 0 };
-      this.#manifests.set(manifest, use);
-      this.#clusterBytes += charged;
-    }
-    use[kind] += by;
-    // The first reference counts too: from then on every node must have the file.
-    if (by > 0 && use[kind] === 1) this.#noteAddition(manifest);
-    if (use.references + use.leases > 0) return;
-    this.#manifests.delete(manifest);
-    this.#clusterBytes -= use.bytes;
-  }
-}
-
-export function chargedBytes(bytes: number): number {
-  return Math.max(bytes, minChargedBytes);
-}
-
-function addTo(totals: Map<AccountId, number>, account: AccountId, by: number): void {
-  const total = (totals.get(account) ?? 0) + by;
-  if (total > 0) totals.set(account, total);
-  else totals.delete(account);
 }

@@ -118,9 +118,11 @@ export interface LastLogin {
   readonly clusterMs: number;
 }
 
+export type ManifestList = Pick<readonly ManifestAddress[], 'length' | 'at'>;
+
 export interface FilesView {
-  /** Manifests of messages, each once, oldest first. */
-  referenced(): Iterable<ManifestAddress>;
+  /** The manifest of each message, oldest first. Later changes do not affect it. */
+  referenced(): ManifestList;
   isReferenced(manifest: ManifestAddress): boolean;
   /** Manifests of unfinished uploads, each once. */
   leased(): Iterable<ManifestAddress>;

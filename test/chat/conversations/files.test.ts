@@ -1,7 +1,9 @@
 import t from 'tap';
 import type { Command } from '../../../src/chat/commands/registry.ts';
 import { defaultFileBounds } from '../../../src/chat/conversations/files.ts';
+import { fileReferenceRow, uploadLeaseRow } from '../../../src/chat/rows/file-rows.ts';
 import type { FileQuota } from '../../../src/chat/vocabulary/file-types.ts';
+import type { ManifestList } from '../../../src/chat/vocabulary/view.ts';
 import { inKeyOrder, said, World } from '../support/world.ts';
 
 const MIB = 1_048_576;
@@ -14,6 +16,7 @@ const lease = (digit: number, bytes = MIB, more: Partial<FileQuota> = {}): Comma
   quota: { ...quota, ...more },
 });
 const cancel = (digit: number): Command => ({ kind: 'cancel-upload', manifest: manifest(digit) });
+const listed = (list: ManifestList) => Array.from({ length: list.length }, (_, at) => list.at(at));
 
 t.test(
   'upload lease: protects its manifest and counts against the account quota until it ends',
@@ -24,7 +27,7 @@ t.test(
     t.equal(said(world.raw(lease(1), ann)), 'upload-leased');
     t.ok(files.has(manifest(1)));
     t.strictSame([...files.leased()], [manifest(1)]);
-    t.strictSame([...files.referenced()], []);
+    t.strictSame(listed(files.referenced()), []);
     t.equal(files.bytesOf(ann), MIB);
     t.equal(said(world.raw(cancel(1), ann)), 'upload-cancelled');
     t.notOk(files.has(manifest(1)));
@@ -195,7 +198,7 @@ t.test('file message: references the leased manifest and ends the lease', async 
   t.equal(said(answer), 'sent');
   const { files } = world.machine;
   t.equal(files.lease(ann, manifest(1)), undefined);
-  t.strictSame([...files.referenced()], [manifest(1)]);
+  t.strictSame(listed(files.referenced()), [manifest(1)]);
   t.strictSame([...files.leased()], []);
   t.equal(files.bytesOf(ann), MIB, 'the file counts against its sender');
   t.equal(files.bytesOf(bob), 0);
@@ -218,7 +221,7 @@ t.test('file message: rejected without a lease or before the upload is complete'
   t.equal(said(world.raw(send('zoe', 1), ann)), 'UNKNOWN_USER');
   t.equal(said(world.raw(send('bob', 1, { name: '' }), ann)), 'BAD_REQUEST');
   t.equal(said(world.raw(send('bob', 1, { name: 'x'.repeat(256) }), ann)), 'TOO_LONG');
-  t.strictSame([...world.machine.files.referenced()], []);
+  t.strictSame(listed(world.machine.files.referenced()), []);
   t.ok(world.machine.files.lease(ann, manifest(1)), 'the lease stays');
   const asText = { kind: 'send', to: 'bob', body: { kind: 'file', file: file(1) }, replyTo: null } as const;
   t.equal(
@@ -286,9 +289,37 @@ t.test('file message: works in groups and the lobby; deleting a group releases i
   }
   await world.reload();
   const { files } = world.machine;
-  t.strictSame([...files.referenced()].sort(), [manifest(1), manifest(2)]);
+  t.strictSame(listed(files.referenced()), [manifest(1), manifest(2)]);
   t.equal(files.bytesOf(ann), 2 * MIB);
   world.raw({ kind: 'delete-group', name: 'g' }, ann);
-  t.strictSame([...files.referenced()], [manifest(2)]);
+  t.strictSame(listed(files.referenced()), [manifest(2)]);
   t.equal(files.bytesOf(ann), MIB);
+});
+
+t.test('file message: the list of manifests keeps its order and its content', async (t) => {
+  const world = new World();
+  const ann = world.register('ann');
+  world.raw({ kind: 'create-group', name: 'g', passwordHash: null }, ann);
+  // Their ids have one to three digits, so that their rows are in another order.
+  const digits = Array.from({ length: 80 }, (_, at) => 100 - (at % 70));
+  for (const [at, digit] of digits.entries()) {
+    world.raw(lease(digit, 1), ann);
+    world.raw(send(at % 3 === 0 ? '#lobby' : '#g', digit, { bytes: 1 }), ann);
+  }
+  await world.reload();
+  const { files } = world.machine;
+  const before = files.referenced();
+  world.raw({ kind: 'delete-group', name: 'g' }, ann);
+  t.strictSame(listed(before), digits.map(manifest));
+  t.strictSame(listed(files.referenced()), digits.filter((_, at) => at % 3 === 0).map(manifest));
+});
+
+t.test('file rows: a manifest that is no SHA-256 is reported as damage', async (t) => {
+  const reference = { id: 7, conversation: 'lobby', sequence: 1, manifest: 'abc', bytes: 1, owner: 1 };
+  const upload = { account: 1, manifest: 'abc', bytes: 1, untilMs: 1, index: 1 };
+  for (const [key, value] of [
+    ['f/7', fileReferenceRow.encode(reference)],
+    ['u/1/abc', uploadLeaseRow.encode(upload)],
+  ] as const)
+    await t.rejects(new World().machine.load(inKeyOrder(new Map([[key, value]]))), { code: 'DATA_DAMAGED' });
 });

@@ -41,8 +41,8 @@ export class TestRoots implements FileRoots {
     this.#added.push(manifest);
   }
 
-  referenced(): Iterable<ChunkAddress> {
-    return this.messages;
+  referenced(): readonly ChunkAddress[] {
+    return [...this.messages];
   }
 
   isReferenced(manifest: ChunkAddress): boolean {

@@ -1,5 +1,6 @@
+import { isDigest } from '../../../base/digest-table.ts';
 import { integer, omitFromFingerprint, record, text } from '../../codecs/fields.ts';
-import { chargedBytes } from '../../conversations/files.ts';
+import { chargedBytes } from '../../conversations/file-index.ts';
 import { command } from '../command.ts';
 import { accept, reject } from '../context.ts';
 
@@ -20,7 +21,7 @@ export const leaseUpload = command({
     const { actor, tables, entry } = context;
     const { files } = tables;
     const { manifest, bytes, quota } = command;
-    if (!/^[0-9a-f]{64}$/.test(manifest)) return reject('BAD_REQUEST');
+    if (!isDigest(manifest)) return reject('BAD_REQUEST');
     if (bytes > quota.fileBytes) return reject('TOO_LARGE');
     const before = files.lease(actor.id, manifest);
     if (before === undefined) {

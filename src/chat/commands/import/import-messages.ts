@@ -2,6 +2,7 @@
 
 import { groupMark } from '../../../base/addresses.ts';
 import { assert, unreachable } from '../../../base/assert.ts';
+import { isDigest } from '../../../base/digest-table.ts';
 import { limits } from '../../../base/limits.ts';
 import { exceedsBytes } from '../../codecs/bytes.ts';
 import { encodeMessage } from '../../codecs/message-codec.ts';
@@ -22,7 +23,7 @@ const importer = 0;
 /** Reserves space as an upload does. A repeated import renews it. The node checks whether the content has arrived. */
 export function importFile({ tables: { files }, entry }: Context, record: RecordOf<'file'>): Result {
   const { manifest, bytes } = record;
-  if (!/^[0-9a-f]{64}$/.test(manifest)) return reject('BAD_REQUEST');
+  if (!isDigest(manifest)) return reject('BAD_REQUEST');
   const untilMs = entry.clusterMs + files.bounds.leaseMs;
   files.grant({ account: importer, manifest, bytes, untilMs, index: entry.index });
   return imported(null, null);
