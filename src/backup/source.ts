@@ -1,4 +1,5 @@
 /** Creates a backup on a node: the state at one log index, and all files that it references. */
+import { DigestTable } from '../base/digest-table.ts';
 import { CodedError } from '../base/errors.ts';
 import { decodeManifest } from '../protocol/manifest.ts';
 import type { StateStore } from '../store/state-store.ts';
@@ -43,7 +44,7 @@ async function* recordsOf(options: BackupSourceOptions): AsyncGenerator<BackupRe
   const { store, cluster, node, nowMs: madeMs, fileBytes, damage } = options;
   const { mark, chunks } = await store.exportSnapshot();
   const copy = chunks[Symbol.asyncIterator]();
-  const manifests = new Set<string>();
+  const manifests = new DigestTable();
   let frames = 0;
   try {
     const { index, term } = mark;
@@ -54,7 +55,7 @@ async function* recordsOf(options: BackupSourceOptions): AsyncGenerator<BackupRe
       const frame = next.value;
       for (const item of reader.read(frame)) {
         const manifest = findManifest(item);
-        if (manifest !== null) manifests.add(manifest);
+        if (manifest !== null) manifests.set(manifest);
       }
       frames++;
       yield { kind: 'frame', frame };
@@ -62,25 +63,25 @@ async function* recordsOf(options: BackupSourceOptions): AsyncGenerator<BackupRe
   } finally {
     await copy.return?.();
   }
-  const counts = yield* pieces(options.files, manifests);
+  const counts = yield* pieces(options.files, manifests.digests());
   yield { kind: 'end', end: { frames, ...counts } };
 }
 
 async function* pieces(
   files: BackupFiles,
-  manifests: ReadonlySet<string>,
+  manifests: Iterable<string>,
 ): AsyncGenerator<BackupRecord, { readonly pieces: number; readonly missing: number }, undefined> {
-  const written = new Set<string>();
-  const missing = new Set<string>();
+  const written = new DigestTable();
+  const missing = new DigestTable();
   for (const manifest of manifests) {
     const record = await pieceAt(files, manifest);
-    (record.kind === 'piece' ? written : missing).add(manifest);
+    (record.kind === 'piece' ? written : missing).set(manifest);
     yield record;
     const chunks = record.kind === 'piece' ? (decodeManifest(record.content)?.chunks ?? []) : [];
     for (const chunk of chunks) {
       if (written.has(chunk) || missing.has(chunk)) continue;
       const piece = await pieceAt(files, chunk);
-      (piece.kind === 'piece' ? written : missing).add(chunk);
+      (piece.kind === 'piece' ? written : missing).set(chunk);
       yield piece;
     }
   }

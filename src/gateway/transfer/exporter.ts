@@ -2,8 +2,10 @@
  * Exports the whole chat as the records of docs/export.md, all of one log index: the state in memory is frozen at once, and messages are read
  * afterwards up to the frozen ends of their conversations. Lines use names instead of ids, so that clusters with the same content give the same text.
  */
+
 import { groupMark } from '../../base/addresses.ts';
 import type { Clock } from '../../base/clock.ts';
+import { DigestTable } from '../../base/digest-table.ts';
 import { CodedError } from '../../base/errors.ts';
 import { inSlices } from '../../base/slices.ts';
 import { decodeAmendment } from '../../chat/codecs/amendment-codec.ts';
@@ -41,7 +43,7 @@ export class Exporter {
   readonly #files: FileSource | null;
   readonly #clock: Pick<Clock, 'after'>;
   /** Manifests whose content was written. */
-  readonly #written = new Set<string>();
+  readonly #written = new DigestTable();
   readonly #state: FrozenState;
   readonly #accounts: ExportedAccounts;
   readonly #settings: ExportedSettings;
@@ -223,7 +225,7 @@ export class Exporter {
   /** Writes a file once, before the first message that refers to it. */
   async *#content({ manifest }: FileDescription): AsyncGenerator<ExportLine, void, void> {
     if (this.#files === null || this.#written.has(manifest)) return;
-    this.#written.add(manifest);
+    this.#written.set(manifest);
     yield* fileLines(this.#files, manifest);
   }
 
