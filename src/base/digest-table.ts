@@ -1,5 +1,4 @@
 import { assert } from './assert.ts';
-import { firstAbove } from './sorted.ts';
 
 const digestChars = 64;
 const digestBytes = digestChars / 2;
@@ -19,6 +18,8 @@ interface Page {
   readonly bytes: Uint8Array;
   readonly view: DataView;
   count: number;
+  /** The beginning of its first digest, so that a search among the pages rarely reads their bytes. */
+  lead: number;
 }
 
 /**
@@ -73,6 +74,7 @@ export class DigestTable {
     if (page === undefined) return;
     const at = this.#row * this.#rowBytes;
     page.bytes.copyWithin(at, at + this.#rowBytes, page.count * this.#rowBytes);
+    page.lead = leadOf(page.view);
     this.#size--;
     if (--page.count === 0) this.#pages.splice(this.#page, 1);
   }
@@ -103,7 +105,7 @@ export class DigestTable {
 
   /** Moves the position to `sought`. Returns its page if it is there. */
   #find(): Page | undefined {
-    this.#page = Math.max(0, firstAbove(this.#pages, beginsAboveSought) - 1);
+    this.#page = this.#pageOfSought();
     this.#row = 0;
     const page = this.#pages[this.#page];
     if (page === undefined) return undefined;
@@ -117,6 +119,19 @@ export class DigestTable {
     return undefined;
   }
 
+  /** The last page that does not begin above `sought`, or else the first. */
+  #pageOfSought(): number {
+    const lead = leadOf(sought);
+    let from = 0;
+    for (let to = this.#pages.length; to - from > 1; ) {
+      const middle = (from + to) >>> 1;
+      const page = this.#pages[middle];
+      if (page !== undefined && (page.lead - lead || compare(page, 0)) <= 0) from = middle;
+      else to = middle;
+    }
+    return from;
+  }
+
   /** Inserts `sought` at the position. */
   #insert(): Page {
     const page = this.#pageWithRoom();
@@ -124,6 +139,7 @@ export class DigestTable {
     page.bytes.copyWithin(at + this.#rowBytes, at, page.count * this.#rowBytes);
     for (let word = 0; word < digestBytes; word += wordBytes)
       page.view.setInt32(at + word, sought.getInt32(word));
+    page.lead = leadOf(page.view);
     page.count++;
     this.#size++;
     return page;
@@ -134,13 +150,14 @@ export class DigestTable {
     const page = this.#pages[this.#page];
     if (page !== undefined && page.count < pageRows) return page;
     const bytes = new Uint8Array(pageRows * this.#rowBytes);
-    const added: Page = { bytes, view: new DataView(bytes.buffer), count: 0 };
+    const added: Page = { bytes, view: new DataView(bytes.buffer), count: 0, lead: 0 };
     this.#pages.splice(this.#page + 1, 0, added);
     if (page === undefined) return added;
     const isBehindAll = this.#row === pageRows && added === this.#pages.at(-1);
     page.count = isBehindAll ? pageRows : pageRows / 2;
     added.count = pageRows - page.count;
     bytes.set(page.bytes.subarray(page.count * this.#rowBytes));
+    added.lead = leadOf(added.view);
     if (this.#row < page.count) return page;
     this.#page++;
     this.#row -= page.count;
@@ -190,6 +207,7 @@ function compare({ view }: Page, at: number): number {
   return 0;
 }
 
-function beginsAboveSought(page: Page): boolean {
-  return compare(page, 0) > 0;
+/** 30 bits, which V8 stores without an allocation. */
+function leadOf(view: DataView): number {
+  return view.getUint32(0) >>> 2;
 }
