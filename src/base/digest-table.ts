@@ -23,7 +23,7 @@ interface Page {
 }
 
 /**
- * Rows of numbers by SHA-256, which is given as 64 lower-case hex digits. They lie in sorted pages outside the heap, and take about a third of
+ * Rows of numbers by SHA-256, which is given as 64 lower-case hex digits. They lie in sorted pages outside the heap, and take a fraction of
  * the memory of a `Map`. Without columns it is a set.
  */
 export class DigestTable {
@@ -59,10 +59,8 @@ export class DigestTable {
 
   /** Inserts or replaces. */
   set(digest: string, numbers: readonly number[] = []): void {
-    assert(
-      seek(digest) && numbers.length === this.#columns,
-      'a row has a digest, and a number in each column',
-    );
+    const isValid = seek(digest) && numbers.length === this.#columns;
+    assert(isValid, 'a row has a digest, and a number in each column');
     const { view } = this.#find() ?? this.#insert();
     for (let column = 0; column < this.#columns; column++)
       view.setFloat64(this.#offsetOf(column), numbers[column] ?? 0);
@@ -93,7 +91,8 @@ export class DigestTable {
 
   /** Empty only if no digest is above `after`. */
   #restOfPage(after: string): readonly string[] {
-    assert(seek(after.padEnd(digestChars, '0')), 'a listing begins at hex digits');
+    const isValid = seek(after.padEnd(digestChars, '0'));
+    assert(isValid, 'a listing begins at hex digits');
     if (this.#find() !== undefined && after.length === digestChars) this.#row++;
     const isAtEnd = this.#row === this.#pages[this.#page]?.count;
     const page = this.#pages[this.#page + (isAtEnd ? 1 : 0)];
