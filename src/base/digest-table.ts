@@ -153,7 +153,7 @@ export class DigestTable {
     this.#pages.splice(this.#page + 1, 0, added);
     if (page === undefined) return added;
     const isBehindAll = this.#row === pageRows && added === this.#pages.at(-1);
-    page.count = isBehindAll ? pageRows : pageRows / 2;
+    page.count = isBehindAll ? pageRows : Math.floor(pageRows / 2);
     added.count = pageRows - page.count;
     bytes.set(page.bytes.subarray(page.count * this.#rowBytes));
     added.lead = leadOf(added.view);

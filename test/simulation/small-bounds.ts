@@ -15,6 +15,7 @@ const fewEntriesBytes: Range = [64, 1_024];
 
 /** By file, then by constant or property of a constant. */
 export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>>>> = {
+  'src/base/digest-table.ts': { pageRows: [2, 5] },
   'src/base/limits.ts': {
     'limits.outboxBytes': fewEntriesBytes,
     'limits.frameBytes': [5_000, 6_000],
@@ -67,7 +68,6 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
     'maxUnskipped.together': few,
   },
   'src/delivery/weight.ts': { bytesPerWeight: few },
-  'src/files/chunk-store.ts': { pageAddresses: few },
   'src/files/inventory.ts': { stepManifests: few },
   'src/gateway/native/flush-queue.ts': { flushesPerTurn: few },
   'src/gateway/native/frame-writer.ts': { highWaterBytes: fewEntriesBytes },
