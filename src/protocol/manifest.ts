@@ -23,10 +23,6 @@ export interface Manifest {
   readonly chunks: readonly ChunkAddress[];
 }
 
-export function isAddress(text: string): boolean {
-  return text.length === 2 * addressBytes && /^[0-9a-f]+$/.test(text);
-}
-
 export function chunkCount(bytes: number): number {
   return Math.ceil(bytes / chunkBytes);
 }
@@ -62,7 +58,7 @@ export function decodeManifest(encoded: Uint8Array): Manifest | null {
   return { bytes, chunks: readAddresses(encoded, headBytes, count) };
 }
 
-/** `address` must be one (`isAddress`). Tables and arithmetic: a large file has tens of thousands of addresses. */
+/** `address` must be valid (`isDigest`). Tables and arithmetic: a large file has tens of thousands of addresses. */
 export function writeAddress(target: Uint8Array, at: number, address: ChunkAddress): void {
   for (let byte = 0; byte < addressBytes; byte++) {
     target[at + byte] =

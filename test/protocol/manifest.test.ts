@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import t from 'tap';
+import { isDigest } from '../../src/base/digest-table.ts';
 import {
   chunkBytes,
   chunkCount,
   chunkLength,
   decodeManifest,
   encodeManifest,
-  isAddress,
   largestFileBytes,
   manifestBytes,
 } from '../../src/protocol/manifest.ts';
@@ -55,8 +55,8 @@ t.test('manifest: inconsistent and invalid bytes are refused', async (t) => {
 });
 
 t.test('manifest: an address consists of 64 lowercase hexadecimal digits', async (t) => {
-  t.ok(isAddress(address(5)));
+  t.ok(isDigest(address(5)));
   for (const wrong of ['', 'a'.repeat(63), 'A'.repeat(64), `${'a'.repeat(63)}g`, 'a'.repeat(65)]) {
-    t.notOk(isAddress(wrong));
+    t.notOk(isDigest(wrong));
   }
 });
