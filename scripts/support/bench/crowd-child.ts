@@ -6,6 +6,7 @@ import type { Client, Dialer, Outcome, ServerAddress } from '../../../src/client
 import { dialerFor } from '../../../src/client/ws-dialer.ts';
 import { trustKeys } from '../../../src/tls/trust.ts';
 import { keepWriting, type Member, openClient, openPage, type Writing } from './crowd-members.ts';
+import { browserKeyExchange } from './key-exchange.ts';
 import type { Person } from './population.ts';
 
 export type CrowdOrder =
@@ -58,8 +59,7 @@ export interface CrowdReport {
 const waveClients = 25;
 const announcementText = 'To everybody';
 
-// The clients stand in for browsers, whose choice of key exchange does not depend on the machine's OpenSSL configuration.
-tls.DEFAULT_ECDH_CURVE = 'X25519';
+tls.DEFAULT_ECDH_CURVE = browserKeyExchange;
 
 /** The node of each client, or 0. Asking all clients for each report would take CPU time from their return. */
 const nodes: number[] = [];

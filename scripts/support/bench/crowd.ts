@@ -15,6 +15,7 @@ import { until } from '../../../test/harness/until.ts';
 import { askChild } from './ask-child.ts';
 import type { CrowdOrder, CrowdReport } from './crowd-child.ts';
 import { cpuOf, cpuPercentOver, memoryOf } from './footprint.ts';
+import { browserKeyExchange } from './key-exchange.ts';
 import { groupMembers, type Person, populate } from './population.ts';
 import { formatFacts } from './table.ts';
 
@@ -86,6 +87,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       people: count,
       peopleOnLeader,
       writers: count / groupMembers,
+      keyExchange: browserKeyExchange,
       connectCpuMsPerClient,
       idleKibPerClient,
       idleNodeCpuPercent,

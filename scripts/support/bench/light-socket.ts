@@ -6,14 +6,14 @@ import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { ServerAddress } from '../../../src/client/index.ts';
+import { browserKeyExchange } from './key-exchange.ts';
 
 const opcodes = { text: 1, close: 8 } as const;
 const [finalBit, maskBit] = [0x80, 0x80];
 /** Values of the first length field that announce a longer one. */
 const lengthMarks = { twoBytes: 126, eightBytes: 127 } as const;
 const headEnd = '\r\n\r\n';
-/** The key exchange of browsers, whatever the machine's OpenSSL configuration prefers. */
-const tlsOptions = { rejectUnauthorized: false, ecdhCurve: 'X25519' };
+const tlsOptions = { rejectUnauthorized: false, ecdhCurve: browserKeyExchange };
 /** For all sockets, since each read is handled before the next. */
 const readBuffer = Buffer.allocUnsafe(64 * 1_024);
 
