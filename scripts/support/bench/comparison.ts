@@ -22,7 +22,10 @@ export async function compare(
     rows: [] as BenchRow[],
   }));
   try {
-    for (const { load } of systems) await load.open(plan);
+    for (const { target, load } of systems) {
+      await load.open(plan);
+      await target.flush?.();
+    }
     for (let round = 1; round <= rounds; round++) {
       console.error(`round ${round} of ${rounds}`);
       for (const inFlight of plan.inFlight) {
@@ -31,6 +34,7 @@ export async function compare(
             other === target ? [] : (other.backgroundPids?.() ?? []),
           );
           rows.push(await whileStopped(others, () => load.measure(inFlight, plan)));
+          await target.flush?.();
         }
       }
     }

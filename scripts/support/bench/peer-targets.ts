@@ -1,7 +1,8 @@
 /** Three-node clusters of etcd and NATS JetStream on 127.0.0.1, with the settings that they ship with. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFile, execFileSync, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
 import { httpGet } from '../../../test/harness/http-get.ts';
 import { freePorts } from '../../../test/harness/ports.ts';
 import { until } from '../../../test/harness/until.ts';
@@ -113,6 +114,7 @@ export class PeerClusters {
       driver: system.name,
       settings: { ...load, nodes: [{ host, port: leader.port }] },
       pids: () => children.flatMap(({ pid }) => pid ?? []),
+      flush: () => promisify(execFile)('sync'),
       durability: system.durability,
     };
   }

@@ -13,6 +13,8 @@ export interface BenchTarget {
   pids(): readonly number[];
   /** Processes that go on working after the load has ended. A comparison stops them while it measures other systems. */
   backgroundPids?(): readonly number[];
+  /** Puts on the disk what the servers have not synced. Otherwise the kernel does that later, and stalls the syncs of another system. */
+  flush?(): Promise<unknown>;
   /** Describes what makes an acknowledged write durable. */
   readonly durability: string;
 }
