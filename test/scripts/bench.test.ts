@@ -31,49 +31,46 @@ t.test('bench: table and picture compare the median rounds', async (t) => {
   t.match(comparisonPicture(systems, 'a < b'), /a &lt; b.*width="100" .*width="400" /s);
 });
 
-t.test(
-  "bench: a system's background processes and unsynced writes stay out of another one's turn",
-  async (t) => {
-    const answers = `require('node:readline').createInterface(process.stdin).on('line', (order) => {
+t.test("bench: background processes and unsynced writes stay out of another system's turn", async (t) => {
+  const answers = `require('node:readline').createInterface(process.stdin).on('line', (order) => {
     for (const kind of order.includes('"open"') ? ['opened'] : ['begun', 'measured'])
       console.log(JSON.stringify({ kind }));
   })`;
-    const steps: string[] = [];
-    t.capture(process, 'kill', (pid, signal) => steps.push(`${signal} ${pid}`) > 0);
-    const target = (name: string, backgroundPid: number): BenchTarget => ({
-      name,
-      driver: 'conclave',
-      settings: { nodes: [], connections: 1, valueBytes: 1, readers: 0 },
-      loadCommand: [process.execPath, '--eval', answers],
-      durability: '',
-      backgroundPids: () => [backgroundPid],
-      async flush() {
-        await setImmediate();
-        steps.push(`flush ${name}`);
-      },
-      pids() {
-        if (steps.at(-1) !== name) steps.push(name);
-        return [];
-      },
-    });
-    // No process has such an id.
-    const [first, second] = [2 ** 30, 2 ** 30 + 1];
-    const plan = { inFlight: [1], firstWarmUpMs: 0, warmUpMs: 0, measureMs: 1 };
-    await compare([target('first', first), target('second', second)], plan, 1);
-    t.same(steps, [
-      'flush first',
-      'flush second',
-      `SIGSTOP ${second}`,
-      'first',
-      `SIGCONT ${second}`,
-      'flush first',
-      `SIGSTOP ${first}`,
-      'second',
-      `SIGCONT ${first}`,
-      'flush second',
-    ]);
-  },
-);
+  const steps: string[] = [];
+  t.capture(process, 'kill', (pid, signal) => steps.push(`${signal} ${pid}`) > 0);
+  const target = (name: string, backgroundPid: number): BenchTarget => ({
+    name,
+    driver: 'conclave',
+    settings: { nodes: [], connections: 1, valueBytes: 1, readers: 0 },
+    loadCommand: [process.execPath, '--eval', answers],
+    durability: '',
+    backgroundPids: () => [backgroundPid],
+    async flush() {
+      await setImmediate();
+      steps.push(`flush ${name}`);
+    },
+    pids() {
+      if (steps.at(-1) !== name) steps.push(name);
+      return [];
+    },
+  });
+  // No process has such an id.
+  const [first, second] = [2 ** 30, 2 ** 30 + 1];
+  const plan = { inFlight: [1], firstWarmUpMs: 0, warmUpMs: 0, measureMs: 1 };
+  await compare([target('first', first), target('second', second)], plan, 1);
+  t.same(steps, [
+    'flush first',
+    'flush second',
+    `SIGSTOP ${second}`,
+    'first',
+    `SIGCONT ${second}`,
+    'flush first',
+    `SIGSTOP ${first}`,
+    'second',
+    `SIGCONT ${first}`,
+    'flush second',
+  ]);
+});
 
 t.test('bench: a populated cluster has its people, messages and files, and takes more', async (t) => {
   const cluster = await RealCluster.start({ label: 'populated' });
