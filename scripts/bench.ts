@@ -23,10 +23,10 @@ import { measureLightCrowd } from './support/bench/light-crowd.ts';
 import { withLibrary } from './support/bench/peer-libraries.ts';
 import { findPeer, PeerClusters, peerSystems } from './support/bench/peer-targets.ts';
 import { measurePush } from './support/bench/push.ts';
-import { type BenchPlan, type BenchRow, runBench } from './support/bench/run.ts';
+import { type BenchPlan, runBench } from './support/bench/run.ts';
 import { measureScroll } from './support/bench/scroll.ts';
 import { measureSearch, type SearchRow } from './support/bench/search-load.ts';
-import { formatFacts, formatTable } from './support/bench/table.ts';
+import { formatFacts, formatRow, formatRowTitles, formatTable } from './support/bench/table.ts';
 import type { BenchTarget } from './support/bench/target.ts';
 import { filesystemOf } from './support/filesystem.ts';
 import { readCommandLine, runToEnd, withCluster } from './support/program.ts';
@@ -76,6 +76,7 @@ const program: Program = {
     { name: 'search', value: 'M', help: 'without a cluster: search among M messages' },
     { name: 'connections', value: 'C', help: 'sessions of the client process (default 4)' },
     { name: 'bytes', value: 'B', help: 'length of a message (default 200)' },
+    { name: 'one-letter', help: 'alone or with --peers: messages repeat a letter instead of having words' },
     { name: 'json', help: 'print JSON instead of a table' },
   ],
 };
@@ -86,9 +87,13 @@ const fanOutLevels = [1, 16];
 const floodLevels = [1, 64, 1_024];
 const warmUpMs = 1_000;
 
-const { numbers, json, mode, picture, crowd, crowdConfig } = readCommandLine(program, (args) => ({
+const { numbers, json, mode, picture, text, crowd, crowdConfig } = readCommandLine(program, (args) => ({
   mode: modeOf(args),
   picture: args.text('picture'),
+  text:
+    args.has('one-letter') || args.text('fan-out') !== undefined
+      ? ('one letter' as const)
+      : ('words' as const),
   crowd: { browsers: args.has('browsers'), signal: signalOf(args) },
   crowdConfig: args.has('production') ? { profile: 'production' } : {},
   numbers: {
@@ -114,7 +119,7 @@ const { numbers, json, mode, picture, crowd, crowdConfig } = readCommandLine(pro
 
 const readers = numbers['fan-out'];
 
-const load = { connections: numbers.connections, valueBytes: numbers.bytes, readers };
+const load = { connections: numbers.connections, valueBytes: numbers.bytes, text, readers };
 
 await runToEnd(mode);
 
@@ -137,6 +142,8 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (isGiven('picture') && !isGiven('peers')) throw new CodedError('USAGE', '--picture needs --peers');
   if (isGiven('rounds') && !isGiven('peers') && !isGiven('bare'))
     throw new CodedError('USAGE', '--rounds needs --peers or --bare');
+  if (isGiven('one-letter') && first && !isGiven('peers'))
+    throw new CodedError('USAGE', `--one-letter and --${first[0]} exclude each other`);
   if (isGiven('bare') && !isGiven('fan-out')) throw new CodedError('USAGE', '--bare needs --fan-out');
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
@@ -214,7 +221,7 @@ async function peersOnly(): Promise<number> {
     }
   });
   const { valueBytes, cores, cpu, systems } = comparison;
-  const caption = `${valueBytes} bytes each; nodes and load share ${cores} cores (${cpu}). JetStream does not sync.`;
+  const caption = `${valueBytes} bytes of ${text} each; nodes and load share ${cores} cores (${cpu}). JetStream does not sync.`;
   if (picture !== undefined) await writeFile(picture, comparisonPicture(systems, caption));
   return 0;
 }
@@ -355,46 +362,15 @@ async function measureAll(cluster: RealCluster) {
     nodes: cluster.nodes.length,
     connections: numbers.connections,
     valueBytes: numbers.bytes,
+    text,
     ...(readers > 0 ? { readers } : {}),
     fsync: true,
     ...(await describeMachine(cluster)),
   };
-  if (!json) console.log(head(about));
+  if (!json) console.log(`${formatFacts(about)}\n\n${formatRowTitles(readers)}`);
   const plan = planOf(readers > 0 ? fanOutLevels : levels);
-  const rows = await runBench(target, plan, (row) => (json ? undefined : console.log(line(row))));
+  const rows = await runBench(target, plan, (row) =>
+    json ? undefined : console.log(formatRow(row, readers)),
+  );
   return { ...about, rows };
-}
-
-function head(about: Readonly<Record<string, string | number | boolean>>): string {
-  const columns = [
-    'in flight',
-    'msg/s',
-    'p50 ms',
-    'p99 ms',
-    'max ms',
-    'load cpu %',
-    'node cpu %',
-    'cpu s/10k',
-    ...(readers > 0 ? ['deliveries/s'] : []),
-  ];
-  return [formatFacts(about), '', inRow(columns)].join('\n');
-}
-
-function line(row: BenchRow): string {
-  const cells = [
-    row.inFlight,
-    row.perSecond,
-    row.p50Ms,
-    row.p99Ms,
-    row.largestMs,
-    row.loadCpuPercent,
-    row.serverCpuPercent.map((share) => share ?? '?').join('/'),
-    row.serverCpuSecondsPer10k ?? '?',
-    ...(readers > 0 ? [row.perSecond * readers] : []),
-  ];
-  return inRow(cells);
-}
-
-function inRow(cells: readonly (string | number)[]): string {
-  return cells.map((cell) => String(cell).padStart(12)).join(' ');
 }

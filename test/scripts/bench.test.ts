@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { deflateSync } from 'node:zlib';
 import t from 'tap';
 import { BareFanOut, openDriver as openBareFanOut } from '../../scripts/support/bench/bare-fan-out.ts';
 import { compare, comparisonTable, medianRows } from '../../scripts/support/bench/comparison.ts';
@@ -13,6 +14,7 @@ import { measurePauses } from '../../scripts/support/bench/pauses.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { type BenchRow, runBench } from '../../scripts/support/bench/run.ts';
 import type { BenchTarget } from '../../scripts/support/bench/target.ts';
+import { wordTexts } from '../../scripts/support/bench/texts.ts';
 import { connect } from '../../src/client/index.ts';
 import { dialerFor } from '../../src/client/ws-dialer.ts';
 import { plainTrust } from '../../src/tls/trust.ts';
@@ -41,7 +43,7 @@ t.test("bench: background processes and unsynced writes stay out of another syst
   const target = (name: string, backgroundPid: number): BenchTarget => ({
     name,
     driver: 'conclave',
-    settings: { nodes: [], connections: 1, valueBytes: 1, readers: 0 },
+    settings: { nodes: [], connections: 1, valueBytes: 1, text: 'words', readers: 0 },
     loadCommand: [process.execPath, '--eval', answers],
     durability: '',
     backgroundPids: () => [backgroundPid],
@@ -141,10 +143,20 @@ t.test('bench: the minimal readers of a crowd get every message over TLS', async
   t.notOk(Number.isNaN(p99Ms));
 });
 
+t.test('bench: texts have the given length, and compress only about as well as English', async (t) => {
+  for (const bytes of [1, 200, 8_000]) {
+    const texts = Array.from({ length: 6_000 }, wordTexts(bytes));
+    t.same(new Set(texts.map(({ length }) => length)), new Set([bytes]));
+  }
+  const prose = Array.from({ length: 256 }, wordTexts(200)).join('');
+  const ratio = deflateSync(prose).length / prose.length;
+  t.ok(ratio > 0.3 && ratio < 0.45, `${ratio}`);
+});
+
 t.test('bench: the load generator measures a cluster, and its failure is reported', async (t) => {
   const cluster = await RealCluster.start({ label: 'loaded', nodes: 1 });
   t.teardown(() => cluster.dispose());
-  const target = conclaveTarget(cluster, { connections: 1, valueBytes: 20, readers: 0 });
+  const target = conclaveTarget(cluster, { connections: 1, valueBytes: 20, text: 'words', readers: 0 });
   const plan = { inFlight: [4], firstWarmUpMs: 0, warmUpMs: 0, measureMs: 50 };
   t.match(await runBench(target, plan, () => undefined), [{ inFlight: 4, perSecond: Number }]);
   await t.rejects(
@@ -163,7 +175,7 @@ t.test("bench: during a flood, all readers stay connected and a person's message
 });
 
 t.test('bench: messages reach all readers of a node, and of bare sockets', async (t) => {
-  const load = { connections: 1, valueBytes: 200, readers: 25 };
+  const load = { connections: 1, valueBytes: 200, text: 'one letter', readers: 25 } as const;
   const cluster = await RealCluster.start({ label: 'fan-out', nodes: 1 });
   t.teardown(() => cluster.dispose());
   const bare = await BareFanOut.listen(load);

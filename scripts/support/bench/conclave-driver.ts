@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { type Client, connect } from '../../../src/client/index.ts';
 import type { Reply } from '../../../src/protocol/requests.ts';
 import type { DriverSettings, LoadDriver } from './target.ts';
+import { wordTexts } from './texts.ts';
 
 const receiver = 'sink';
 
@@ -21,12 +22,13 @@ export async function openDriver(settings: DriverSettings): Promise<LoadDriver> 
       clients.push(client);
     }
   }
-  const text = 'x'.repeat(settings.valueBytes);
+  const letters = 'x'.repeat(settings.valueBytes);
+  const nextText = settings.text === 'words' ? wordTexts(settings.valueBytes) : () => letters;
   return {
     async send(slot) {
       const client = clients[slot % clients.length];
       if (client === undefined) throw new Error('no connection');
-      done(await client.send(receiver, text));
+      done(await client.send(receiver, nextText()));
     },
     close: () => {
       for (const client of clients) client.close();

@@ -26,6 +26,8 @@ export interface DriverSettings extends LoadSettings {
 export interface LoadSettings {
   readonly connections: number;
   readonly valueBytes: number;
+  /** Only the driver `conclave` sends words: the other systems compress nothing, and a fan-out stores little. */
+  readonly text: 'words' | 'one letter';
   /** Connections that receive each message; 0 without this measurement. */
   readonly readers: number;
 }
