@@ -95,7 +95,7 @@ for (const [format, commit] of Object.entries(releases)) {
     await ann.login('ann', 'pw');
     t.match(
       await ann.ask({ op: 'unread-mention', conversation: 'g:1' }),
-      { code: 'BAD_REQUEST' },
+      { code: Number(format) < 6 ? 'BAD_REQUEST' : 'UNKNOWN_GROUP' },
       'a newer read',
     );
     const state = { updating: true };
