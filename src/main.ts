@@ -162,7 +162,7 @@ async function createNode(options: NodeOptions): Promise<Node> {
   const diskMetrics = new DiskMetrics();
   const { onLogWrite, onBatch } = diskMetrics;
   const machine = new ChatMachine();
-  const directory = { root, disk, clock, machine, onLogWrite, onBatch };
+  const directory = { root, disk, clock, defer: setImmediate, machine, onLogWrite, onBatch };
   const { identity, log, store, discarded, isLoaded } = await openDataDirectory({ ...owner, ...directory });
   let onRemoved: (error: CodedError) => void = () => undefined;
   const removed = new Promise<CodedError>((resolve) => {

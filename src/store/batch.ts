@@ -59,7 +59,7 @@ export async function beginBatch(
 
 /**
  * Creates the batch that writes `pending` after `before` and updates the indexes. The caller must write it before any
- * other. `obsolete`: keys that are deleted first.
+ * other. `obsolete`: keys that are deleted first. `chunks`: of the new records.
  */
 export function makeBatch(
   pending: PendingBatch,
@@ -67,6 +67,7 @@ export function makeBatch(
   { rows, streams }: Indexes,
   trims: ReadonlyMap<string, Trim>,
   obsolete: readonly string[],
+  chunks: readonly Operation[],
 ): Batch {
   const operations = obsolete.map((key): Operation => ({ type: 'del', key }));
   for (const key of pending.deletes) {
@@ -88,10 +89,10 @@ export function makeBatch(
     operations.push({ type: 'del', key: streamHeadKey(stream) });
     streams.drop(stream);
   }
+  for (const chunk of chunks) operations.push(chunk);
   for (const [stream, { firstSequence, records }] of pending.streams) {
-    const { skipped = 0, startsAt = null } = trims.get(stream) ?? {};
+    const startsAt = trims.get(stream)?.startsAt;
     assert(firstSequence === (startsAt ?? streams.headOf(stream).last + 1), 'records continue their stream');
-    operations.push(...records.chunks(stream, firstSequence, skipped));
     if (!trims.has(stream)) operations.push({ type: 'put', ...streams.extend(stream, records) });
   }
   for (const [stream, trim] of trims) {

@@ -1,5 +1,6 @@
 import { assert } from '../base/assert.ts';
 import type { CodedError } from '../base/errors.ts';
+import { KIB } from '../base/limits.ts';
 import { ChunkJoiner } from './chunk-joiner.ts';
 import type { Database } from './database.ts';
 import { encodeMark, type Head, readHead } from './head.ts';
@@ -14,6 +15,8 @@ import { inLargePages, onlyKey, openView, type View } from './view.ts';
 
 /** Requests wait while a page is verified. */
 const PAGE_ENTRIES = 256;
+/** Of decompressed chunks. */
+const PAGE_BYTES = 256 * KIB;
 
 const ranges = {
   head: onlyKey(HEAD_KEY),
@@ -83,11 +86,19 @@ async function* itemPages(view: View<keyof typeof ranges>, head: Head): AsyncGen
   checkRows(rows.value, head.rows);
   const joiner = new ChunkJoiner();
   for await (const page of view.chunks.pages(PAGE_ENTRIES)) {
-    const joined = page.map(([key, value]) => {
+    let items: Item[] = [];
+    let bytes = 0;
+    for (const [key, value] of page) {
       const content = checker.take(key, value);
-      return content && joiner.add(key, content);
-    });
-    yield joined.filter((item) => item !== null);
+      const item = content && joiner.add(key, content);
+      if (item === null) continue;
+      items.push(item);
+      bytes += item.content.length;
+      if (bytes < PAGE_BYTES) continue;
+      yield items;
+      [items, bytes] = [[], 0];
+    }
+    yield items;
   }
   checker.end();
   const last = joiner.take();

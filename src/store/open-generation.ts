@@ -5,6 +5,7 @@ import { type Database, type OpenLevel, openDatabase, openLevelOnDisk, readError
 import { Generation } from './generation.ts';
 import { type Pointer, stateDirectory, writePointer } from './pointer.ts';
 import { confirmOpened, verifySeal } from './state-seal.ts';
+import type { AppliedMark } from './state-store.ts';
 import { type RowReader, verifyState } from './verify.ts';
 
 export interface StateOptions {
@@ -16,6 +17,10 @@ export interface StateOptions {
   readonly openLevel?: OpenLevel;
   /** Gets the rows while they are verified, which saves reading them again. */
   readonly readRows?: RowReader;
+  /** Whether the batch that ends at `mark` may have compressed chunks, which older versions cannot read. Default: no. */
+  readonly mayCompress?: (mark: AppliedMark) => boolean;
+  /** Runs an action in a later turn of the event loop. Without it, a batch is compressed in one turn. */
+  readonly defer?: (action: () => void) => void;
   /** Called after each batch. */
   readonly onBatch?: (batch: { readonly durationMs: number; readonly bytes: number }) => void;
 }

@@ -7,7 +7,7 @@ import { MIB } from '../base/limits.ts';
 import { CHUNK_BYTES, CHUNK_RECORDS, COUNT_BYTES, LENGTH_BYTES } from './chunk.ts';
 import type { Operation } from './database.ts';
 import { chunkKey } from './keys.ts';
-import { addHeader, VALUE_HEADER_BYTES } from './value.ts';
+import { wrapValue } from './value.ts';
 
 /** Shared by the streams of a batch. */
 export class RecordBuffer {
@@ -59,6 +59,9 @@ export class RecordBuffers {
   }
 }
 
+/** Holds the content of one chunk until it is wrapped. */
+let scratch = Buffer.alloc(0);
+
 /** Consecutive records of one stream. Nothing that it returns refers to the buffer. */
 export class RecordList {
   readonly #buffer: RecordBuffer;
@@ -101,16 +104,26 @@ export class RecordList {
     return chain;
   }
 
-  /** Writes all but the first `skipped` records. `firstSequence`: of the list's first record. */
-  chunks(stream: string, firstSequence: number, skipped = 0): Operation[] {
-    const operations: Operation[] = [];
+  /** Writes the records without compression. `firstSequence`: of the list's first record. */
+  chunks(stream: string, firstSequence: number): Operation[] {
+    return Array.from(this.contents(stream, firstSequence), ({ key, content }) => ({
+      type: 'put',
+      key,
+      value: wrapValue(key, content),
+    }));
+  }
+
+  /** The chunks of all but the first `skipped` records. The next one, of any list, overwrites `content`. */
+  *contents(
+    stream: string,
+    firstSequence: number,
+    skipped = 0,
+  ): Generator<{ readonly key: string; readonly content: Buffer }> {
     for (let from = skipped; from < this.length; ) {
       const { to, bytes } = this.#chunkFrom(from);
-      const key = chunkKey(stream, firstSequence + from);
-      operations.push({ type: 'put', key, value: addHeader(key, this.#encode(from, to, bytes)) });
+      yield { key: chunkKey(stream, firstSequence + from), content: this.#encode(from, to, bytes) };
       from = to;
     }
-    return operations;
   }
 
   /** The records that fit into one chunk; at least one. */
@@ -128,15 +141,15 @@ export class RecordList {
   /** Copies adjacent records at once. */
   #encode(from: number, to: number, bytes: number): Buffer {
     const buffer = this.#buffer;
-    const value = Buffer.allocUnsafe(VALUE_HEADER_BYTES + COUNT_BYTES + bytes);
-    let at = value.writeUInt32LE(to - from, VALUE_HEADER_BYTES);
+    if (scratch.length < COUNT_BYTES + bytes) scratch = Buffer.allocUnsafeSlow(2 * (COUNT_BYTES + bytes));
+    let at = scratch.writeUInt32LE(to - from);
     for (let next = from; next < to; ) {
       const start = this.#positions[next] as number;
       let end = start;
       for (; next < to && this.#positions[next] === end; next++) end = buffer.endOf(end);
-      value.set(buffer.bytes.subarray(start, end), at);
+      scratch.set(buffer.bytes.subarray(start, end), at);
       at += end - start;
     }
-    return value;
+    return scratch.subarray(0, at);
   }
 }

@@ -5,6 +5,7 @@ import type { Disk } from '../base/disk.ts';
 import { CodedError } from '../base/errors.ts';
 import { MIB } from '../base/limits.ts';
 import { beginBatch, digestText, makeBatch } from './batch.ts';
+import { encodeChunks } from './chunk-writer.ts';
 import { StateDamage } from './damage.ts';
 import { noteDamage } from './damage-note.ts';
 import { type Database, isCorruption, readError, writeBatch } from './database.ts';
@@ -297,8 +298,19 @@ class LevelState implements StateStore {
     if (this.#isReplacement) await this.#takeOver();
     const obsolete = await generation.sweeper.cancelReused(pending);
     const trims = await prepareTrims(generation.database, generation.streams, pending);
+    const chunks = await encodeChunks(pending, trims, {
+      isAllowed: () => this.#options.mayCompress?.(pending.mark) === true,
+      pause: () => this.#pause(),
+    });
     const batch = await beginBatch(generation.database, generation.rows, pending);
-    const { operations, head, dropped } = makeBatch(pending, generation.head, generation, trims, obsolete);
+    const { operations, head, dropped } = makeBatch(
+      pending,
+      generation.head,
+      generation,
+      trims,
+      obsolete,
+      chunks,
+    );
     const digest = digestText(generation);
     const startMs = this.#clock.monotonicMs();
     await writeBatch(generation.database, operations, batch);
@@ -309,6 +321,12 @@ class LevelState implements StateStore {
     generation.head = head;
     generation.sweeper.sweep(dropped, (error) => this.#failWrite(error));
     if (pending.checkpoint) this.#watcher?.digest(head.mark.index, digest);
+  }
+
+  /** Lets other work run, unless a full batch waits: that work would only stage more. */
+  async #pause(): Promise<void> {
+    const { defer } = this.#options;
+    if (defer !== undefined && this.#queue.length <= 2) await new Promise<void>((resolve) => defer(resolve));
   }
 
   async #abortInstall(number: number, database: Database): Promise<void> {

@@ -111,6 +111,7 @@ export class SimulatedNode {
       disk,
       clock,
       openLevel: wiring.openLevel(levelsOn(machine.disk, this.host, ROOT), context),
+      defer: (action) => this.#defer(action),
       segmentBytes,
     });
     if (found.discarded !== null) this.#environment.onDiscarded(this.node);

@@ -104,6 +104,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/replication/requests/send-window.ts': { MIN_BYTES: [1, 256], PROBE_BYTES: [1, 1] },
   'src/store/batch.ts': { LINKS_KEPT: [2, 8] },
   'src/store/chunk-joiner.ts': { JOINED_BYTES: fewEntriesBytes },
+  'src/store/chunk-writer.ts': { COMPRESSED_MIN_BYTES: [1, 256], SLICE_BYTES: fewEntriesBytes },
   'src/store/chunk.ts': { CHUNK_RECORDS: few, CHUNK_BYTES: fewEntriesBytes },
   'src/store/export.ts': { PAGE_ENTRIES: few },
   'src/store/install.ts': { BATCH_BYTES: fewEntriesBytes },

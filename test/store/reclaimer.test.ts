@@ -7,8 +7,8 @@ import { readKeys } from '../../src/store/view.ts';
 import { until } from '../harness/until.ts';
 import { changes, levelOnDisk, mark, streamOf } from './support/backends.ts';
 
-/** 40 kB that do not compress. */
-const text = createHash('shake128', { outputLength: 30_000 }).digest('base64');
+/** Compresses to 40 kB. */
+const text = createHash('shake128', { outputLength: 40_000 }).digest('base64');
 const records = (stream: string) => Array.from({ length: 50 }, (_, at) => [stream, at + 1, text] as const);
 
 t.test(

@@ -4,7 +4,7 @@ import { adminCommand } from '../../base/package-files.ts';
 import { StateDamage } from '../../store/damage.ts';
 import { checkUnlocked, isReplaceable } from '../../store/repair.ts';
 import { openReplacement, openState, type StateOptions } from '../../store/state.ts';
-import type { StateStore } from '../../store/state-store.ts';
+import type { AppliedMark, StateStore } from '../../store/state-store.ts';
 import type { RowReader } from '../../store/verify.ts';
 import { LogDamage } from '../../wal/damage.ts';
 import { type LogOptions, openLog } from '../../wal/log.ts';
@@ -14,8 +14,9 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import { type Identity, type IdentityOwner, type LostEntries, loadIdentity, lostError } from './identity.ts';
 
 export const LOG_DIRECTORY = 'wal';
+const COMPRESSION_FORMAT = 7;
 
-export interface DataDirectoryOptions extends Omit<StateOptions, 'readRows'>, IdentityOwner {
+export interface DataDirectoryOptions extends Omit<StateOptions, 'readRows' | 'mayCompress'>, IdentityOwner {
   /** Is loaded while the state is verified: see `isLoaded`. */
   readonly machine?: Pick<StateMachine<unknown, unknown>, 'load'>;
   readonly segmentBytes?: LogOptions['segmentBytes'];
@@ -48,7 +49,7 @@ class SoleStateDamage extends CodedError {
  * because acknowledged entries may be lost. Rejects with DATA_DAMAGED, DATA_FOREIGN, DATA_LOCKED or DISK_FAILED.
  */
 export async function openDataDirectory(given: DataDirectoryOptions): Promise<DataDirectory> {
-  const options = { ...given, disk: codedDisk(given.disk) };
+  const options = { ...given, disk: codedDisk(given.disk), mayCompress };
   try {
     await options.disk.makeDirectory('.');
     const identity = await loadIdentity(options.disk, options);
@@ -56,6 +57,11 @@ export async function openDataDirectory(given: DataDirectoryOptions): Promise<Da
   } catch (error) {
     throw withRemedy(error, options.node);
   }
+}
+
+/** The mark is stored in the same batch, so an older version refuses the state before it meets a compressed chunk. */
+function mayCompress({ engine }: AppliedMark): boolean {
+  return decodeDirectory(engine).format >= COMPRESSION_FORMAT;
 }
 
 /** Opens the state first, because its lock detects a second process. */

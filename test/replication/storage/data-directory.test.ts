@@ -6,6 +6,7 @@ import t, { type Test } from 'tap';
 import { noChanges, type StoredRows } from '../../../src/base/changes.ts';
 import { CodedError } from '../../../src/base/errors.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
+import { encodeDirectory, noMembers } from '../../../src/replication/formats/members.ts';
 import { openDataDirectory } from '../../../src/replication/storage/data-directory.ts';
 import { openLevelOnDisk } from '../../../src/store/database.ts';
 import { stateNumbers } from '../../../src/store/pointer.ts';
@@ -134,4 +135,24 @@ t.test('files that a file manager or a NAS adds, changes or removes are no damag
   }
   await writeFile(at('000099.log'), '');
   t.match(await open(machineOf()), { index: null, damage: String }, 'a file that level would read');
+});
+
+t.test('data directory: chunks are compressed from the batch on that stores format 7', async (t) => {
+  const { options } = await storedDirectory(t);
+  const { store, log } = await openDataDirectory(options);
+  for (const [at, format] of [2, 6, 7].entries()) {
+    const engine = encodeDirectory({ ...noMembers, format });
+    const appends = [{ stream: 's', sequence: at + 1, record: new Uint8Array(5_000) }];
+    store.stage({ index: at + 2, term: 1, wallMs: 0, clusterMs: 42, engine }, { ...noChanges, appends });
+    await store.flush();
+  }
+  await log.close();
+  await store.close();
+  const database = openLevelOnDisk(join(options.root, 'state-1'));
+  const values = await database.values({ gte: 's!' }).all();
+  await database.close();
+  t.same(
+    values.map(([version]) => version),
+    [1, 1, 2],
+  );
 });

@@ -4,7 +4,7 @@ import type { Test } from 'tap';
 import type { Changes, StreamAppend } from '../../../src/base/changes.ts';
 import type { Disk } from '../../../src/base/disk.ts';
 import { type Database, openLevelOnDisk } from '../../../src/store/database.ts';
-import { openState } from '../../../src/store/state.ts';
+import { openState, type StateOptions } from '../../../src/store/state.ts';
 import type { AppliedMark, StateStore } from '../../../src/store/state-store.ts';
 import { nodeDisk } from '../../../src/wal/node-disk.ts';
 import { MemoryDisk } from '../../harness/memory-disk.ts';
@@ -14,7 +14,7 @@ import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
 export interface Backend {
   readonly disk: Disk;
   readonly clock: VirtualClock;
-  open(): Promise<StateStore>;
+  open(options?: Pick<StateOptions, 'mayCompress' | 'defer'>): Promise<StateStore>;
   /** Opens the database of a state directory without the store. */
   raw(directory: string): Promise<Database>;
   /** Called with every database before a store opens it. */
@@ -27,6 +27,7 @@ export interface BackendKind {
 }
 
 let directories = 0;
+const mayCompress = () => true;
 
 export const levelOnDisk: BackendKind = {
   name: 'level',
@@ -39,13 +40,13 @@ export const levelOnDisk: BackendKind = {
       disk,
       clock,
       onOpen: () => undefined,
-      open: () => {
+      open: (options) => {
         const openLevel = (path: string): Database => {
           const database = openLevelOnDisk(path);
           backend.onOpen(database);
           return database;
         };
-        return openState({ root, disk, clock, openLevel });
+        return openState({ root, disk, clock, openLevel, mayCompress, ...options });
       },
       async raw(directory) {
         // Removes the seal, as if the process had been killed, so that only the database's own checks apply.
@@ -84,13 +85,13 @@ export const memoryLevel: BackendKind = {
       disk,
       clock,
       onOpen: () => undefined,
-      open: () => {
+      open: (options) => {
         const openLevel = (path: string): Database => {
           const database = databaseOf(path.slice('memory/'.length));
           backend.onOpen(database);
           return database;
         };
-        return openState({ root: 'memory', disk, clock, openLevel });
+        return openState({ root: 'memory', disk, clock, openLevel, mayCompress, ...options });
       },
       async raw(directory) {
         const database = databaseOf(directory);
