@@ -15,7 +15,7 @@ import { inLargePages, onlyKey, openView, type View } from './view.ts';
 
 /** Requests wait while a page is verified. */
 const PAGE_ENTRIES = 256;
-/** Of decompressed chunks. */
+/** A page of compressed chunks can be far larger once it is decompressed, so it is split at this size. */
 const PAGE_BYTES = 256 * KIB;
 
 const ranges = {

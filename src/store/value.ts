@@ -7,7 +7,7 @@ import { StateDamage } from './damage.ts';
  * and swapped values, since `level` verifies nothing on ordinary reads.
  */
 export const VALUE_HEADER_BYTES = 5;
-/** The versions. */
+/** The version says how the content is encoded. */
 const PLAIN = 1;
 const BROTLI = 2;
 
