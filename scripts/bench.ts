@@ -6,6 +6,7 @@ import '../src/cli/program/require-node.ts';
 import { writeFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { CodedError } from '../src/base/errors.ts';
+import { limits } from '../src/base/limits.ts';
 import { programCommand } from '../src/base/package-files.ts';
 import type { Arguments, Program } from '../src/cli/program/arguments.ts';
 import { chromiumPath, lacksChromium } from '../test/harness/chromium.ts';
@@ -40,7 +41,7 @@ const program: Program = {
     {
       name: 'warm-up',
       value: 'S',
-      help: 'unmeasured load at the start, while V8 optimizes (default 20; 0 with --people)',
+      help: 'unmeasured load at the start, while V8 optimizes (default 20; 0 with --people or --growth)',
     },
     {
       name: 'fan-out',
@@ -75,6 +76,11 @@ const program: Program = {
     { name: 'absence', value: 'M', help: 'in a browser: log in over a slow link after missing M messages' },
     { name: 'search', value: 'M', help: 'without a cluster: search among M messages' },
     { name: 'connections', value: 'C', help: 'sessions of the client process (default 4)' },
+    {
+      name: 'conversations',
+      value: 'N',
+      help: 'alone, with --peers or --growth: write to N groups at random',
+    },
     { name: 'bytes', value: 'B', help: 'length of a message (default 200)' },
     { name: 'one-letter', help: 'alone or with --peers: messages repeat a letter instead of having words' },
     { name: 'json', help: 'print JSON instead of a table' },
@@ -87,39 +93,45 @@ const fanOutLevels = [1, 16];
 const floodLevels = [1, 64, 1_024];
 const warmUpMs = 1_000;
 
-const { numbers, json, mode, picture, text, crowd, crowdConfig } = readCommandLine(program, (args) => ({
-  mode: modeOf(args),
-  picture: args.text('picture'),
-  text:
-    args.has('one-letter') || args.text('fan-out') !== undefined
-      ? ('one letter' as const)
-      : ('words' as const),
-  crowd: { browsers: args.has('browsers'), signal: signalOf(args) },
-  crowdConfig: args.has('production') ? { profile: 'production' } : {},
-  numbers: {
-    'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
-    scroll: args.integer('scroll', 100, 100_000) ?? 0,
-    absence: args.integer('absence', 0, 1_000_000) ?? 0,
-    search: args.integer('search', 1_000, 10_000_000) ?? 0,
-    'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
-    people: args.integer('people', 50, 10_000) ?? 0,
-    flood: args.integer('flood', 4, 10_000) ?? 0,
-    push: args.integer('push', 50, 10_000) ?? 0,
-    growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
-    files: args.integer('files', 0, 1_000_000) ?? 0,
-    groups: args.integer('groups', 1, 20) ?? 1,
-    rounds: args.integer('rounds', 1, 99) ?? 3,
-    seconds: args.integer('seconds', 1, 3_600) ?? 5,
-    'warm-up': args.integer('warm-up', 0, 3_600) ?? (args.text('people') === undefined ? 20 : 0),
-    connections: args.integer('connections', 1, 64) ?? 4,
-    bytes: args.integer('bytes', 1, 8_000) ?? 200,
-  },
-  json: args.has('json'),
-}));
+const { numbers, json, mode, picture, text, conversations, crowd, crowdConfig } = readCommandLine(
+  program,
+  (args) => ({
+    mode: modeOf(args),
+    picture: args.text('picture'),
+    text:
+      args.has('one-letter') || args.text('fan-out') !== undefined
+        ? ('one letter' as const)
+        : ('words' as const),
+    conversations: conversationsOf(args),
+    crowd: { browsers: args.has('browsers'), signal: signalOf(args) },
+    crowdConfig: args.has('production') ? { profile: 'production' } : {},
+    numbers: {
+      'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
+      scroll: args.integer('scroll', 100, 100_000) ?? 0,
+      absence: args.integer('absence', 0, 1_000_000) ?? 0,
+      search: args.integer('search', 1_000, 10_000_000) ?? 0,
+      'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
+      people: args.integer('people', 50, 10_000) ?? 0,
+      flood: args.integer('flood', 4, 10_000) ?? 0,
+      push: args.integer('push', 50, 10_000) ?? 0,
+      growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
+      files: args.integer('files', 0, 1_000_000) ?? 0,
+      groups: args.integer('groups', 1, 20) ?? 1,
+      rounds: args.integer('rounds', 1, 99) ?? 3,
+      seconds: args.integer('seconds', 1, 3_600) ?? 5,
+      'warm-up':
+        args.integer('warm-up', 0, 3_600) ??
+        ((args.text('people') ?? args.text('growth')) === undefined ? 20 : 0),
+      connections: connectionsOf(args),
+      bytes: args.integer('bytes', 1, 8_000) ?? 200,
+    },
+    json: args.has('json'),
+  }),
+);
 
 const readers = numbers['fan-out'];
 
-const load = { connections: numbers.connections, valueBytes: numbers.bytes, text, readers };
+const load = { connections: numbers.connections, valueBytes: numbers.bytes, text, conversations, readers };
 
 await runToEnd(mode);
 
@@ -144,6 +156,8 @@ function modeOf(args: Arguments): () => Promise<number> {
     throw new CodedError('USAGE', '--rounds needs --peers or --bare');
   if (isGiven('one-letter') && first && !isGiven('peers'))
     throw new CodedError('USAGE', `--one-letter and --${first[0]} exclude each other`);
+  if (isGiven('conversations') && first && !isGiven('peers') && !isGiven('growth'))
+    throw new CodedError('USAGE', `--conversations and --${first[0]} exclude each other`);
   if (isGiven('bare') && !isGiven('fan-out')) throw new CodedError('USAGE', '--bare needs --fan-out');
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
@@ -156,6 +170,15 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (ofLibrary !== undefined)
     throw new CodedError('USAGE', `--minimal and --${ofLibrary} exclude each other`);
   return first?.[1] ?? throughputOnly;
+}
+
+function connectionsOf(given: Arguments): number {
+  return given.integer('connections', 1, 64) ?? 4;
+}
+
+function conversationsOf(given: Arguments): number | undefined {
+  const connections = connectionsOf(given);
+  return given.integer('conversations', connections, connections * limits.groupsPerAccount);
 }
 
 function signalOf(given: Arguments): CrowdPlan['signal'] {

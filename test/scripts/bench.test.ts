@@ -10,6 +10,7 @@ import { openDriver as openFanOut } from '../../scripts/support/bench/fan-out-dr
 import { measureFlood } from '../../scripts/support/bench/flood.ts';
 import { measureExport } from '../../scripts/support/bench/growth.ts';
 import { measureLightCrowd } from '../../scripts/support/bench/light-crowd.ts';
+import { measureCosts } from '../../scripts/support/bench/message-cost.ts';
 import { measurePauses } from '../../scripts/support/bench/pauses.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { type BenchRow, runBench } from '../../scripts/support/bench/run.ts';
@@ -163,6 +164,22 @@ t.test('bench: the load generator measures a cluster, and its failure is reporte
     runBench({ ...target, loadCommand: [process.execPath, '--eval', ''] }, plan, () => undefined),
     /the load generator failed: it ended/,
   );
+});
+
+t.test('bench: a load is spread over the groups of a history, and its whole cost is measured', async (t) => {
+  const cluster = await RealCluster.start({ label: 'spread', nodes: 1 });
+  t.teardown(() => cluster.dispose());
+  const [person] = await populate(cluster, { accounts: 50, sessions: 1, messages: 0, messageBytes: 20 });
+  if (person === undefined) throw new Error('nobody is logged in');
+  const load = { connections: 2, conversations: 3, valueBytes: 20, text: 'words', readers: 0 } as const;
+  const plan = { inFlight: [64], firstWarmUpMs: 0, warmUpMs: 0, measureMs: 50 };
+  const [cost] = await measureCosts([cluster], load, plan, 1);
+  t.ok(cost !== undefined && cost.cpuSecondsPer10k > 0 && Number.isFinite(cost.cpuSecondsPer10k));
+  const client = connect({ nodes: cluster.httpAddresses, session: person.session });
+  t.teardown(() => client.close());
+  t.match(await client.request({ op: 'history', with: `#${person.group}`, limit: 1 }), {
+    value: { messages: [{ from: 'sender0' }] },
+  });
 });
 
 t.test("bench: during a flood, all readers stay connected and a person's messages arrive", async (t) => {

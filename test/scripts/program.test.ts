@@ -27,6 +27,7 @@ t.test('bench: refuses flags that would be ignored', async (t) => {
   t.match(await run('bench', '--stop'), { code: 64, err: /--stop needs --people/ });
   t.match(await run('bench', '--bare'), { code: 64, err: /--bare needs --fan-out/ });
   t.match(await run('bench', '--picture', 'a.svg'), { code: 64, err: /--picture needs --peers/ });
+  t.match(await run('bench', '--idle', '--conversations', '9'), { code: 64, err: /exclude each other/ });
 });
 
 t.test('drill: refuses flags that do not fit together', async (t) => {

@@ -2,15 +2,13 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { assert } from '../../../src/base/assert.ts';
 import { MIB } from '../../../src/base/limits.ts';
 import { stateDirectory } from '../../../src/store/pointer.ts';
 import { operatorOf } from '../../../test/harness/administrator.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
-import { compare } from './comparison.ts';
-import { conclaveTarget } from './conclave-target.ts';
 import { anonymousMemoryOf, cpuOf, memoryOf, restartMs } from './footprint.ts';
+import { maxCompactionSeconds, measureCosts, settle } from './message-cost.ts';
 import { measurePauses } from './pauses.ts';
 import { populate } from './population.ts';
 import type { BenchPlan } from './run.ts';
@@ -21,11 +19,8 @@ const maxAccounts = 100_000;
 const accountsPerSession = 10;
 const rounds = 3;
 const lineFeed = 10;
-const maxCompactionSeconds = 600;
 /** For the timeout: the slowest expected check of files after a start. */
 const checkedFilesPerSecond = 100;
-/** CPU time of all nodes in a second. */
-const settledMs = 300;
 
 export async function measureGrowth(
   { grown, empty }: Readonly<Record<'grown' | 'empty', RealCluster>>,
@@ -44,14 +39,17 @@ export async function measureGrowth(
     messageBytes: load.valueBytes,
   });
   assert(person !== undefined, 'somebody is logged in');
-  const settleSeconds = await settle(grown, maxCompactionSeconds + Math.ceil(files / checkedFilesPerSecond));
+  const maxSettleSeconds = maxCompactionSeconds + Math.ceil(files / checkedFilesPerSecond);
+  // Years of history were written in minutes, and the store is still compacting them.
+  const settleSeconds = await settle(grown, maxSettleSeconds);
   const id = 1;
   const readyAfterStopMs = await restartMs(grown, id, 'SIGTERM');
   const readyAfterKillMs = await restartMs(grown, id, 'SIGKILL');
   const memoryMib = Math.round(await memoryOf([grown.process(id).pid]));
   const stateMib = Math.round((await bytesIn(join(grown.dataPath(id), stateDirectory(1)))) / MIB);
-  const systems = await compare([conclaveTarget(grown, load), conclaveTarget(empty, load)], plan, rounds);
-  const [full, fresh] = systems.map(({ rows }) => rows[0]);
+  // The restarted node checks its files again.
+  await settle(grown, maxSettleSeconds);
+  const [full, fresh] = await measureCosts([grown, empty], load, plan, rounds);
   return {
     messages,
     files,
@@ -66,8 +64,8 @@ export async function measureGrowth(
     memoryUnderLoadMib: Math.round(await memoryOf([grown.process(id).pid])),
     perSecond: full?.perSecond,
     emptyPerSecond: fresh?.perSecond,
-    cpuSecondsPer10k: full?.serverCpuSecondsPer10k,
-    emptyCpuSecondsPer10k: fresh?.serverCpuSecondsPer10k,
+    cpuSecondsPer10k: full?.cpuSecondsPer10k,
+    emptyCpuSecondsPer10k: fresh?.cpuSecondsPer10k,
     ...(await measureExport(grown, id)),
     ...(await measurePauses(grown, person)),
   };
@@ -93,19 +91,6 @@ export async function measureExport(cluster: RealCluster, id: number) {
     exportAnonymousMib: Math.round(await anonymousMemoryOf(pids)),
     exportElections: (await cluster.leader()).term - term,
   };
-}
-
-/** Years of history were written in minutes, and the store is still compacting them. Returns the seconds until it is done. */
-async function settle(cluster: RealCluster, maxSeconds: number): Promise<number> {
-  const pids = cluster.runningIds.map((id) => cluster.process(id).pid);
-  let calmSeconds = 0;
-  for (let seconds = 1; seconds <= maxSeconds; seconds++) {
-    const beforeMs = await cpuOf(pids);
-    await delay(1_000);
-    calmSeconds = (await cpuOf(pids)) - beforeMs < settledMs ? calmSeconds + 1 : 0;
-    if (calmSeconds === 2) return seconds;
-  }
-  throw new Error(`The nodes are still busy after ${maxSeconds} s.`);
 }
 
 /** A compaction may remove files meanwhile. */

@@ -26,6 +26,7 @@ import { stateDirectory } from '../../../src/store/pointer.ts';
 import type { AppliedMark, StateStore } from '../../../src/store/state-store.ts';
 import { nodeDisk } from '../../../src/wal/node-disk.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
+import { groupName } from './texts.ts';
 
 /** The size of every group. */
 export const groupMembers = 50;
@@ -241,7 +242,7 @@ function nameOf(person: number): string {
 }
 
 function groupOf(person: number): string {
-  return `group${Math.floor(person / groupMembers)}`;
+  return groupName(Math.floor(person / groupMembers));
 }
 
 /** Each `number` mixes the people in another way, so that more groups bring more contacts. */

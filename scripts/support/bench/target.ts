@@ -28,6 +28,8 @@ export interface LoadSettings {
   readonly valueBytes: number;
   /** Only the driver `conclave` sends words: the other systems compress nothing, and a fan-out stores little. */
   readonly text: 'words' | 'one letter';
+  /** Groups among which the driver `conclave` spreads its messages. Without them, each connection writes to one direct conversation. */
+  readonly conversations?: number | undefined;
   /** Connections that receive each message; 0 without this measurement. */
   readonly readers: number;
 }

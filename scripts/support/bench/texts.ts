@@ -19,3 +19,8 @@ export function wordTexts(bytes: number): () => string {
     return prose.slice(end - bytes, end);
   };
 }
+
+/** A load writes to the same groups as a generated history. */
+export function groupName(number: number): string {
+  return `group${number}`;
+}
