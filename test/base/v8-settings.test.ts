@@ -62,6 +62,8 @@ t.test('a semi-space grows to 16 MiB, also where V8 would allow more', async (t)
     const flags = [
       '--min-semi-space-size=1',
       '--max-semi-space-size=32',
+      // While it marks, Node.js 24 lets the young generation overflow.
+      '--no-incremental-marking',
       '--import=tsx',
       '--input-type=module',
     ];
