@@ -1,4 +1,4 @@
-import { PerformanceObserver } from 'node:perf_hooks';
+import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Clock, Timer } from './clock.ts';
@@ -9,6 +9,13 @@ const growthPercent = { min: 30, max: 300 } as const;
 /** Short, because an import can double the heap in seconds, and a larger heap needs a lower percentage. */
 const checkMs = 1_000;
 const surgeMs = 10_000;
+/** Full collections between two checks. */
+const frequentCollections = 3;
+/**
+ * V8 frees short-lived buffers in a young collection once they take 32 MiB. With less headroom, a full collection comes first, again and again
+ * while a backup or the like passes through.
+ */
+const bufferRoomBytes = 48 * MIB;
 const largeHeapBytes = 80 * MIB;
 /** A semi-space that holds more has reached 16 MiB, since it grows by doubling. */
 const fullSemiSpaceBytes = 12 * MIB;
@@ -16,16 +23,18 @@ const fullSemiSpaceBytes = 12 * MIB;
 /**
  * Lets heap and buffers together grow to `softLimitBytes` between full garbage collections, within `growthPercent`. V8's own headroom is a
  * multiple of the heap, and new buffers count towards it: a small heap is collected often under load, and a large one grows to four times its
- * size. V8 reads the flag anew after each collection.
+ * size. Frequent collections get `bufferRoomBytes` instead if that is more. V8 reads the flag anew after each collection.
  */
 export class HeapGrowth {
   readonly #clock: Clock;
   readonly #setFlag: (flag: string) => void;
   #timer: Timer | null = null;
+  #collections = 0;
 
   constructor(clock: Clock, setFlag = setFlagsFromString) {
     this.#clock = clock;
     this.#setFlag = setFlag;
+    onFullCollection(() => this.#collections++);
     this.#steer();
   }
 
@@ -36,7 +45,10 @@ export class HeapGrowth {
 
   #steer(): void {
     const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
-    const percent = Math.round(100 * ((softLimitBytes - bufferBytes) / heapBytes - 1));
+    const leastBytes = this.#collections >= frequentCollections ? bufferRoomBytes : 0;
+    this.#collections = 0;
+    const roomBytes = Math.max(leastBytes, softLimitBytes - bufferBytes - heapBytes);
+    const percent = Math.round((100 * roomBytes) / heapBytes);
     this.#allow(Math.min(growthPercent.max, Math.max(growthPercent.min, percent)), checkMs);
   }
 
@@ -45,6 +57,15 @@ export class HeapGrowth {
     this.#timer?.cancel();
     this.#timer = this.#clock.after(forMs, () => this.#steer(), forMs);
   }
+}
+
+function onFullCollection(listener: () => void): void {
+  new PerformanceObserver((list) => {
+    for (const entry of list.getEntries()) {
+      const { detail } = entry as { readonly detail?: NodeGCPerformanceDetail };
+      if (detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR) listener();
+    }
+  }).observe({ type: 'gc' });
 }
 
 /** V8 would discard code that has not run for a few collections, such as that of an election. */

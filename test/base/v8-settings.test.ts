@@ -21,6 +21,33 @@ t.test('a large process grows little between collections, except for a while aft
   t.same(flags.splice(0), ['--heap-growing-percent=30']);
 });
 
+t.test('frequent full collections make room for 48 MiB of buffers, until the next check', async (t) => {
+  const url = (path: string) => new URL(path, import.meta.url);
+  const program = `import { getHeapStatistics } from 'node:v8';
+    import { HeapGrowth } from '${url('../../src/base/v8-settings.ts')}';
+    import { VirtualClock } from '${url('../harness/virtual-clock.ts')}';
+    globalThis.kept = [Array.from({ length: 8_000 }, () => new Array(1_000).fill(1)), Buffer.alloc(${100 * MIB})];
+    gc();
+    const [clock, rooms] = [new VirtualClock(), []];
+    let [percent, seen] = [0, 0];
+    new HeapGrowth(clock, (flag) => (percent = Number(flag.split('=')[1])));
+    new PerformanceObserver((list) => (seen += list.getEntries().length)).observe({ type: 'gc' });
+    for (const kinds of [['major', 'major', 'minor', 'minor'], ['major', 'major', 'major'], ['major']]) {
+      seen = 0;
+      for (const type of kinds) type === 'major' ? gc() : gc({ type });
+      while (seen < kinds.length) await new Promise(setImmediate);
+      await clock.advance(1_000);
+      rooms.push({ percent, mib: (percent / 100) * getHeapStatistics().used_heap_size / ${MIB} });
+    }
+    console.log(JSON.stringify(rooms));`;
+  const flags = ['--expose-gc', '--no-incremental-marking', '--import=tsx', '--input-type=module'];
+  const output = execFileSync(process.execPath, [...flags, '-e', program], { encoding: 'utf8' });
+  const [two, three, one] = JSON.parse(output);
+  t.equal(two.percent, 30, 'young collections do not count');
+  t.ok(Math.abs(three.mib - 48) < 2, `${three.mib} MiB`);
+  t.equal(one.percent, 30);
+});
+
 t.test('new objects stay young, although all earlier ones from the same place have survived', async (t) => {
   const settings = new URL('../../src/base/v8-settings.ts', import.meta.url);
   const isYoungAfter = (statement: string) => {
