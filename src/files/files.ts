@@ -38,6 +38,8 @@ export interface FilesStatus {
   readonly missing: number;
   /** Missing chunks that no voter has. */
   readonly gone: number;
+  /** Sent files that were not looked at since the start. `missing` and `gone` do not cover them. */
+  readonly unchecked: number;
   /** Counters since the start. */
   readonly damaged: number;
   readonly fetched: number;
@@ -69,6 +71,7 @@ export class Files {
   readonly #store: ChunkStore;
   readonly #requests: PeerRequests;
   readonly #handler: RequestHandler;
+  readonly #inventory: Inventory;
   readonly #sync: Sync;
   readonly #collector: Collector;
   readonly #scrubber: Scrubber;
@@ -96,6 +99,7 @@ export class Files {
     this.reader = reader;
     this.holdings = new ClusterHoldings({ store, roots, reader, peers, requests, clock, logger });
     const inventory = new Inventory({ store, roots, clock, onBacklog: () => this.#rounds.inventory.wake() });
+    this.#inventory = inventory;
     this.#sync = new Sync({ store, inventory, peers, reader, clock, logger });
     this.#handler = new RequestHandler({
       store,
@@ -172,6 +176,7 @@ export class Files {
       chunks: this.#store.count,
       missing: this.#sync.missing,
       gone: this.#sync.gone,
+      unchecked: this.#inventory.countUnexamined(),
       damaged: this.#damaged,
       fetched: this.#fetched,
       collected: this.#collector.collected,

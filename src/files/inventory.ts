@@ -32,6 +32,8 @@ export class Inventory {
   #loaded: ManifestList = [];
   /** So many of the oldest were not examined yet. */
   #backlog = 0;
+  /** So many were taken from the backlog and are being examined. */
+  #examining = 0;
   /** Manifests that are new, being read, or not stored here. */
   readonly #uncounted = new Set<ChunkAddress>();
   #counted = new DigestTable();
@@ -46,6 +48,12 @@ export class Inventory {
 
   get uncounted(): ReadonlySet<ChunkAddress> {
     return this.#uncounted;
+  }
+
+  /** How many manifests of a loaded state were not examined yet. */
+  countUnexamined(): number {
+    this.follow();
+    return this.#backlog + this.#examining;
   }
 
   /** Whether every manifest that a message refers to now is counted, or is one of `others`. */
@@ -150,7 +158,12 @@ export class Inventory {
     for (let at = this.#backlog; at < end; at++) manifests.push(this.#loaded.at(at) ?? '');
     if (this.#backlog === 0) this.#loaded = [];
     for (const manifest of manifests) this.#uncounted.add(manifest);
-    await this.examine(manifests);
+    this.#examining += manifests.length;
+    try {
+      await this.examine(manifests);
+    } finally {
+      this.#examining -= manifests.length;
+    }
   }
 
   #isDue(manifest: ChunkAddress): boolean {

@@ -53,6 +53,18 @@ t.test('files: a start reads the newest manifests first, with pauses', async (t)
   t.ok(cluster.clock.monotonicMs() > 4 * 2 * COUNT);
 });
 
+t.test('files: after a start, a file counts as unchecked until its manifest is read', async (t) => {
+  const { cluster, files, disk } = await started(t);
+  t.equal(files.status().unchecked, COUNT);
+  const reported: number[] = [];
+  disk.before = ({ kind }) => void (kind === 'read' && reported.push(files.status().unchecked));
+  await cluster.until('all are checked', () => files.status().unchecked === 0);
+  t.ok(reported.length >= COUNT);
+  t.notOk(reported.includes(0));
+  cluster.roots.refer(fileAt(COUNT).address);
+  t.equal(files.status().unchecked, 0, 'a new file does not count');
+});
+
 t.test('files: an upload and a collection read only the manifests that changed', async (t) => {
   const { cluster, files, reads, collect } = await settled(t);
   const listings = t.capture(cluster.roots, 'referenced', cluster.roots.referenced);

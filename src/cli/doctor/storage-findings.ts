@@ -27,12 +27,16 @@ function fsync({ syncMs }: Checkup, about: string): Finding {
   return syncMs.median > syncSlowMs ? look('fsync', about, text, remedy) : good('fsync', about, text);
 }
 
-function files({ missingChunks, goneChunks = 0 }: Checkup, about: string): Finding {
+function files({ missingChunks, goneChunks = 0, uncheckedFiles = 0 }: Checkup, about: string): Finding {
   if (goneChunks > 0)
     return look('files', about, `${goneChunks} parts are on no node`, 'docs/files.md, "Lost files"');
-  if (missingChunks === 0) return good('files', about, 'complete');
-  const remedy = 'They are copied from other nodes, which must run, if this disk has room.';
-  return look('files', about, `${missingChunks} parts are missing`, remedy);
+  if (missingChunks > 0) {
+    const remedy = 'They are copied from other nodes, which must run, if this disk has room.';
+    return look('files', about, `${missingChunks} parts are missing`, remedy);
+  }
+  if (uncheckedFiles === 0) return good('files', about, 'complete');
+  const remedy = 'A node checks its files after each start. Ask again in a few minutes.';
+  return look('files', about, `${uncheckedFiles} files are not checked yet`, remedy);
 }
 
 function megabytes(bytes: number): string {

@@ -15,7 +15,7 @@ export interface CheckupOptions {
   readonly clock: Clock;
   readonly status: () => EngineStatus;
   readonly storage: Pick<NodeStorage, 'log' | 'backups' | 'disk'>;
-  readonly chunks: () => { readonly missing: number; readonly gone: number };
+  readonly chunks: () => { readonly missing: number; readonly gone: number; readonly unchecked: number };
   readonly certificates: () => readonly Expiry[];
 }
 
@@ -34,6 +34,8 @@ export interface Checkup {
   readonly missingChunks: number;
   /** Those that no voter has. Older versions omit it. */
   readonly goneChunks?: number;
+  /** Files that those counts do not cover yet. Older versions omit it. */
+  readonly uncheckedFiles?: number;
   readonly backupFinishedMs: number | null;
   readonly certificates: readonly Expiry[];
 }
@@ -69,6 +71,7 @@ async function checkUp(options: CheckupOptions): Promise<Checkup> {
     memoryBytes: process.memoryUsage.rss(),
     missingChunks: chunks().missing,
     goneChunks: chunks().gone,
+    uncheckedFiles: chunks().unchecked,
     backupFinishedMs: backups.finishedMs,
     certificates: certificates(),
   };

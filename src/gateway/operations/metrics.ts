@@ -239,6 +239,11 @@ export class Metrics {
       'Referenced file chunks that no voter has.',
       () => status().gone,
     );
+    this.#gauge(
+      'conclave_files_unchecked',
+      'Files whose chunks this node has not looked for since its start.',
+      () => status().unchecked,
+    );
     this.#counter(
       'conclave_file_chunks_damaged_total',
       'Damaged file chunks removed.',

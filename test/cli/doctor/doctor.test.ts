@@ -108,6 +108,7 @@ t.test('doctor: reports each problem with a verdict and a remedy', async (t) => 
     ['very slow fsync', withCheckup({ syncMs: { median: 500, slowest: 900 } }), ['fsync, node 1: wrong']],
     ['failed write', withNode(3, { checkup: null, diskFailure: 'ENOSPC' }), ['fsync, node 3: wrong']],
     ['missing chunks', withCheckup({ missingChunks: 3 }), ['files, node 1: look']],
+    ['unchecked files', withCheckup({ uncheckedFiles: 3 }), ['files, node 1: look']],
     [
       'certificate expires soon',
       withCheckup({ certificates: [{ path: 'p', notAfterMs: nowMs + dayMs }] }),

@@ -33,6 +33,7 @@ t.test('checkup: reports the state of a node to operators only and leaves no fil
     kind: 'done',
     value: { node: 1, version: 'conclave 1.2.3', logBytes: 4_096, missingChunks: 0, backupFinishedMs: null },
   });
+  t.match(answer, { value: { goneChunks: 0, uncheckedFiles: 0 } });
   t.match(answer, { value: { syncMs: { median: Number, slowest: Number }, disk: { freeBytes: Number } } });
   t.strictSame(await disk.list('.'), before);
 });
