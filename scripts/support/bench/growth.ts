@@ -8,7 +8,7 @@ import { stateDirectory } from '../../../src/store/pointer.ts';
 import { operatorOf } from '../../../test/harness/administrator.ts';
 import type { RealCluster } from '../../../test/harness/real-cluster.ts';
 import { anonymousMemoryOf, cpuOf, memoryOf, restartMs } from './footprint.ts';
-import { maxCompactionSeconds, measureCosts, settle } from './message-cost.ts';
+import { measureCosts, settle } from './message-cost.ts';
 import { measurePauses } from './pauses.ts';
 import { populate } from './population.ts';
 import type { BenchPlan } from './run.ts';
@@ -19,8 +19,6 @@ const maxAccounts = 100_000;
 const accountsPerSession = 10;
 const rounds = 3;
 const lineFeed = 10;
-/** For the timeout: the slowest expected check of files after a start. */
-const checkedFilesPerSecond = 100;
 
 export async function measureGrowth(
   { grown, empty }: Readonly<Record<'grown' | 'empty', RealCluster>>,
@@ -39,16 +37,15 @@ export async function measureGrowth(
     messageBytes: load.valueBytes,
   });
   assert(person !== undefined, 'somebody is logged in');
-  const maxSettleSeconds = maxCompactionSeconds + Math.ceil(files / checkedFilesPerSecond);
   // Years of history were written in minutes, and the store is still compacting them.
-  const settleSeconds = await settle(grown, maxSettleSeconds);
+  const settleSeconds = await settle(grown);
   const id = 1;
   const readyAfterStopMs = await restartMs(grown, id, 'SIGTERM');
   const readyAfterKillMs = await restartMs(grown, id, 'SIGKILL');
   const memoryMib = Math.round(await memoryOf([grown.process(id).pid]));
   const stateMib = Math.round((await bytesIn(join(grown.dataPath(id), stateDirectory(1)))) / MIB);
   // The restarted node checks its files again.
-  await settle(grown, maxSettleSeconds);
+  await settle(grown);
   const [full, fresh] = await measureCosts([grown, empty], load, plan, rounds);
   return {
     messages,
