@@ -14,6 +14,7 @@ import { measureCosts } from '../../scripts/support/bench/message-cost.ts';
 import { measurePauses } from '../../scripts/support/bench/pauses.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { type BenchRow, runBench } from '../../scripts/support/bench/run.ts';
+import { formatFacts } from '../../scripts/support/bench/table.ts';
 import type { BenchTarget } from '../../scripts/support/bench/target.ts';
 import { wordTexts } from '../../scripts/support/bench/texts.ts';
 import { connect } from '../../src/client/index.ts';
@@ -206,4 +207,8 @@ t.test('bench: messages reach all readers of a node, and of bare sockets', async
     await t.resolves(Promise.all([0, 1, 2].map(driver.send)), `${target.name}: several at once`);
     driver.close();
   }
+});
+
+t.test('bench: an unknown figure is marked, and a setting that was not given is omitted', async (t) => {
+  t.equal(formatFacts({ zero: 0, cpu: null, none: undefined }), '  zero  0\n  cpu   ?');
 });

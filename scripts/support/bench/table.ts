@@ -8,10 +8,11 @@ export function formatTable(rows: readonly Readonly<Record<string, string | numb
   return lines.map((cells) => cells.map((cell, at) => cell.padStart(widths[at] ?? 0)).join('')).join('\n');
 }
 
-/** One name and value on each line. */
+/** One name and value on each line. Like JSON, it omits undefined ones. */
 export function formatFacts(facts: object): string {
   const width = Math.max(...Object.keys(facts).map(({ length }) => length));
   return Object.entries(facts)
+    .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `  ${name.padEnd(width)}  ${value ?? '?'}`)
     .join('\n');
 }
