@@ -314,6 +314,7 @@ async function stop(node: Node, { isMember }: { readonly isMember: boolean }): P
   node.isStopping = true;
   const { handle, gateway, files, search, security, store, logger } = node;
   const { engine } = handle;
+  handle.prepareStop();
   if (engine.status().role === 'leader') {
     const handedOver = await engine.handOver();
     logger.info({ handedOver }, 'leadership');

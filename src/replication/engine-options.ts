@@ -63,6 +63,8 @@ export interface EngineHandle<Result, Event> {
   readonly streams: PeerStreams;
   /** Recovers, listens and takes part. Rejects with a CodedError (DATA_DAMAGED, PORT_IN_USE, …). */
   start(): Promise<void>;
+  /** The node begins to stop. From now on, requests fail early if there is no majority to answer them. */
+  prepareStop(): void;
   /** Dropped frames and messages since the start, by reason. */
   counters(): Readonly<Record<string, number>>;
 }

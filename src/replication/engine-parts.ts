@@ -7,6 +7,7 @@ import type { Member } from './formats/members.ts';
 import { encodeFrame } from './formats/peer-frames.ts';
 import { Inbox } from './inbox.ts';
 import { Leadership } from './leadership.ts';
+import { LoneStop } from './lone-stop.ts';
 import { Membership } from './membership/membership.ts';
 import { Links } from './peers/links.ts';
 import { GossipBus } from './peers/peer-bus.ts';
@@ -55,6 +56,8 @@ export class EngineParts<Result, Event> {
   readonly membership: Membership;
   readonly inbox: Inbox;
   readonly storageReporter: StorageReporter;
+  readonly loneStop: LoneStop;
+  #hasGivenUp = false;
 
   constructor(options: EngineOptions<Result, Event>, host: PartsHost<Result, Event>) {
     const { node, clock, random, transport, identity, timings = defaultSettings.timings } = options;
@@ -143,8 +146,22 @@ export class EngineParts<Result, Event> {
       route: () => this.leadership.route(),
       join: host.join,
       observe: host.observe,
+      onRemoved: (error) => {
+        this.#giveUp();
+        options.onRemoved(error);
+      },
       fatal,
       countDropped,
+    });
+    this.loneStop = new LoneStop({
+      self,
+      links,
+      directory,
+      reachesLeader: () => this.leadership.route() !== null,
+      onAlone: () => {
+        options.logger.info({}, 'stopping without a majority: waiting requests fail');
+        this.#giveUp();
+      },
     });
     this.inbox = new Inbox({
       bootId,
@@ -168,5 +185,17 @@ export class EngineParts<Result, Event> {
   /** Requests without an answer. */
   get waiting(): number {
     return this.proposals.waiting + this.reads.waiting + this.membership.waiting;
+  }
+
+  /** Nobody is left to answer this node's requests. */
+  get hasGivenUp(): boolean {
+    return this.#hasGivenUp;
+  }
+
+  /** Barriers fail with the next tick instead, so that a caller that repeats one cannot block the process. */
+  #giveUp(): void {
+    this.#hasGivenUp = true;
+    this.proposals.close();
+    this.membership.close();
   }
 }

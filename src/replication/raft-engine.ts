@@ -40,6 +40,7 @@ export function createEngine<Result, Event>(
     bus: engine.parts.bus,
     streams: engine.parts.streams,
     start: () => engine.start(),
+    prepareStop: () => engine.parts.loneStop.begin(),
     counters: () => Object.fromEntries(engine.parts.dropped),
   };
 }
@@ -230,7 +231,8 @@ class RaftEngine<Result, Event> implements Engine<Result, Event>, RebuildingEngi
     this.parts.diskSpeed.tick(nowMs);
     this.parts.stateWrites.tick(nowMs);
     this.parts.stall.tick(nowMs);
-    this.parts.reads.tick(nowMs, this.parts.stall.isStalled);
+    this.parts.loneStop.tick(nowMs);
+    this.parts.reads.tick(nowMs, this.parts.stall.isStalled || this.parts.hasGivenUp);
     this.parts.proposals.tick(nowMs);
     this.parts.membership.tick(nowMs);
     this.parts.leadership.tick();

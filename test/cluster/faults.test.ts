@@ -6,6 +6,7 @@ import { seededRandom } from '../../src/base/prng.ts';
 import { runDrill } from '../harness/drill/drill.ts';
 import { worstGapMs } from '../harness/drill/outages.ts';
 import { type LoadContext, type LoadResult, runUnderLoad } from '../harness/drill/under-load.ts';
+import { LineClient } from '../harness/line-client.ts';
 import { RealCluster } from '../harness/real-cluster.ts';
 import { fileTimeoutMs } from './support/file-timeout.ts';
 import { scan } from './support/scans.ts';
@@ -72,6 +73,21 @@ t.test('hand-over: a stopping leader transfers leadership first, so that no requ
   const after = await cluster.leader();
   t.not(after.id, leader.id, 'the restarted node does not become leader on its own');
   t.notOk(statuses.includes('unreachable'), 'every client always reached a node');
+});
+
+t.test('shutdown: the last node gives up its requests, and nothing acknowledged is lost', async (t) => {
+  const line = await LineClient.open(cluster.node(3).chatPort);
+  await line.ask('1|last|pw');
+  t.equal(await line.ask('2|last|pw'), 'Login successful - welcome back last!');
+  const played = await play('down', async (stage) => {
+    // Node 3 has to store that its user has left.
+    for (const id of [1, 2, 3]) t.same(await cluster.end(id, 'SIGTERM'), { code: 0, signal: null });
+    t.match(cluster.process(3).output.join('\n'), 'stopping without a majority');
+    for (const id of [1, 2, 3]) cluster.run(id);
+    await cluster.allReady();
+    await stage.goesOn();
+  });
+  promisesHeld(t, played);
 });
 
 t.test('pause: a paused leader is replaced and serves no stale read afterwards', async (t) => {

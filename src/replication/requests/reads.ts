@@ -140,9 +140,9 @@ export class Reads {
     return index <= (this.#options.replica()?.appliedIndex ?? 0);
   }
 
-  /** `isStalled`: every barrier with a deadline fails now. */
-  tick(nowMs: number, isStalled = false): void {
-    const dueMs = isStalled ? Number.MAX_VALUE : nowMs;
+  /** `isHopeless`: every barrier with a deadline fails now. */
+  tick(nowMs: number, isHopeless = false): void {
+    const dueMs = isHopeless ? Number.MAX_VALUE : nowMs;
     if (this.#hasLeader) this.#leaderSeenMs = nowMs;
     const request = this.#request;
     if (request !== null && nowMs - request.sentMs >= RETRY_MS) this.#send();
