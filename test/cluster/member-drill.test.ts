@@ -9,9 +9,12 @@ const cluster = await RealCluster.start({ ...membersDrillSize, proxied: true, la
 t.teardown(() => cluster.dispose({ keep: !t.passing() }));
 
 t.test('members: nothing acknowledged is lost during member changes, kills and partitions', async (t) => {
-  const report = await runMembers(cluster, { changes: 3, rate: 200, writers: 2, seed: 4 });
+  const told: string[] = [];
+  const tell = (line: string) => told.push(line);
+  const report = await runMembers(cluster, { changes: 3, rate: 200, writers: 2, seed: 4, tell });
   t.same(report.failures, []);
   t.match(report, { changes: 3, lost: 0, duplicated: 0, reordered: 0, otherViolations: 0 });
   t.ok(report.acknowledged > 0);
+  t.equal(report.partitions, told.filter((line) => /cut off|silenced|parted|deaf/.test(line)).length);
   t.ok(report.members.length >= 3 && report.members.length <= 5);
 });

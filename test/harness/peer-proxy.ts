@@ -50,7 +50,7 @@ export class PeerProxy {
     return proxy;
   }
 
-  /** Number of partitions so far. */
+  /** How often a link was cut or silenced. Isolating a node counts once for each other node. */
   get partitions(): number {
     return this.#partitionCount;
   }

@@ -61,13 +61,14 @@ interface DrillState {
   readonly random: Random;
   readonly counts: Record<Kind, number>;
   kills: number;
+  partitions: number;
 }
 
 export async function runMembers(cluster: RealCluster, options: MembersOptions): Promise<MembersReport> {
   const random = seededRandom(options.seed);
   const changing = await MemberOperator.of(cluster);
   const counts = { add: 0, promote: 0, remove: 0, replace: 0, transfer: 0 };
-  const state: DrillState = { changing, random, counts, kills: 0 };
+  const state: DrillState = { changing, random, counts, kills: 0, partitions: 0 };
   const failures: string[] = [];
   const played = await runUnderLoad(cluster, { ...options, random, roaming: true }, async (stage) => {
     while (made(counts) < options.changes && failures.length === 0) {
@@ -98,9 +99,11 @@ async function changeOnce(state: DrillState, stage: LoadContext): Promise<string
   const change = planOf(state);
   const fault = faultOf(random);
   const fromMs = performance.now();
+  const cutLinks = proxy.partitions;
   const struck = injectFault(fault, { cluster, proxy, random, excluded: change.excluded });
   const [happened] = await Promise.all([struck, change.run()]);
   if (happened.includes('killed')) state.kills++;
+  if (proxy.partitions > cutLinks) state.partitions++;
   await change.finish();
   await changing.waitUntilSettled();
   await stage.goesOn();
@@ -243,7 +246,7 @@ function report(
   played: LoadResult,
   faults: readonly string[],
 ): MembersReport {
-  const { changing, counts, kills } = state;
+  const { changing, counts, kills, partitions } = state;
   const { violations, others, ...verdict } = played.verdict;
   const times = [...played.recorder.acknowledgedAt.values()];
   const endMs = Math.min(...times.map((list) => list.at(-1) ?? 0));
@@ -259,7 +262,7 @@ function report(
     replaced: counts.replace,
     transferred: counts.transfer,
     kills,
-    partitions: changing.cluster.proxy?.partitions ?? 0,
+    partitions,
     repeated: changing.repeated,
     members: [...changing.members].sort((a, b) => a - b),
     ...verdict,
