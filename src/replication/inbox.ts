@@ -117,7 +117,7 @@ export class Inbox {
         membership.receiveRequest(from, frame.request);
         return;
       case 'member-answer':
-        membership.receiveAnswer(frame.answer);
+        membership.receiveAnswer(from, frame.answer);
         return;
       case 'storage':
         diskSpace.setLow(from.incarnation, frame.isLowOnSpace);

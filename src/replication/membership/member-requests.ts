@@ -22,6 +22,10 @@ interface PendingRequest {
   retryAtMs: number;
   /** A leader may have the change in its log. */
   mayBeAppended: boolean;
+  /** The other node that got the newest copy; null if this node did, or none. */
+  lastAsked: number | null;
+  /** Number of copies without an answer, by node. */
+  readonly unanswered: Map<number, number>;
 }
 
 export interface MemberRequestsOptions {
@@ -54,15 +58,22 @@ export class MemberRequests {
       resolve = settle;
     });
     const deadlineMs = this.#options.clock.monotonicMs() + limits.operationMs;
-    const request = { tag, wish, deadlineMs, outcome, resolve, retryAtMs: 0, mayBeAppended: false };
+    const unsent = { retryAtMs: 0, mayBeAppended: false, lastAsked: null, unanswered: new Map() };
+    const request = { tag, wish, deadlineMs, outcome, resolve, ...unsent };
     this.#pending.set(tag, request);
     this.#send(request);
     return outcome;
   }
 
-  receive({ tag, ...reply }: MemberAnswer): void {
+  receive(node: number, { tag, ...reply }: MemberAnswer): void {
     const request = this.#pending.get(tag);
-    if (request !== undefined) this.#handleReply(request, reply);
+    if (request === undefined) return;
+    const unanswered = (request.unanswered.get(node) ?? 1) - 1;
+    request.unanswered.set(node, unanswered);
+    // Only the refusal of the newest copy counts: a later copy may succeed, above all with a later leader.
+    if (reply.kind === 'refused' && node !== request.lastAsked) return;
+    if (reply.kind === 'refused' && unanswered > 0) request.retryAtMs = Number.POSITIVE_INFINITY;
+    else this.#handleReply(request, reply);
   }
 
   get waiting(): number {
@@ -99,10 +110,13 @@ export class MemberRequests {
     const { tag, wish } = request;
     const message: MemberRequest = { tag, term: leader.term, wish };
     if (leader.kind === 'own') {
+      request.lastAsked = null;
       this.#handleReply(request, handle(message));
       return;
     }
     if (!send(leader.node, message)) return;
+    request.lastAsked = leader.node;
+    request.unanswered.set(leader.node, (request.unanswered.get(leader.node) ?? 0) + 1);
     request.mayBeAppended = true;
     request.retryAtMs = clock.monotonicMs() + RETRY_MS;
   }

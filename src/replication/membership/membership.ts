@@ -101,8 +101,8 @@ export class Membership {
     if (!transport.send(from.node, 'control', frame)) countDropped('answer-not-sent');
   }
 
-  receiveAnswer(answer: MemberAnswer): void {
-    this.#requests.receive(answer);
+  receiveAnswer(from: PeerIdentity, answer: MemberAnswer): void {
+    this.#requests.receive(from.node, answer);
   }
 
   leaderChanged(): void {
