@@ -199,7 +199,7 @@ export class Run {
         if (actor.isLoggedIn) void actor.history(this.actors[action.with]?.name ?? '');
         return;
       case 'group-history':
-        if (actor.isInGroup) void actor.history(GROUP);
+        if (actor.isLoggedIn && actor.isInGroup) void actor.history(GROUP);
         return;
       case 'file':
         actor.sendFile(this.actors[action.to]?.name ?? '');
