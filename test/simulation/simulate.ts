@@ -25,11 +25,17 @@ export function simulateSeed(options: SimulationOptions): Promise<RunReport> {
 }
 
 export async function simulatePlan(plan: Plan, mutant: string | null, trace?: Trace): Promise<RunReport> {
-  for (const bound of chooseBounds(plan)) trace?.add(bound);
+  const bounds = chooseBounds(plan);
+  for (const bound of bounds) trace?.add(bound);
+  // Cutting each append of a long window leaves gaps in every repetition too, and the leader's repetitions multiply.
+  const hasLongWindows = bounds.some((bound) => bound.includes('driver.ts MAX_MESSAGE_BYTES'));
   const undo = mutant === null ? null : findMutant(mutant).patch?.();
   try {
     const wiring = mutant === null ? {} : { wiring: findMutant(mutant).wiring };
-    const run = new Run(plan, { ...wiring, ...(trace === undefined ? {} : { trace }) });
+    const run = new Run(hasLongWindows ? { ...plan, smallAppends: false } : plan, {
+      ...wiring,
+      ...(trace === undefined ? {} : { trace }),
+    });
     return await run.execute();
   } finally {
     undo?.();
