@@ -98,7 +98,7 @@ async function main(args: Arguments): Promise<number> {
   const [traceFile = null, saveFile = null, planFile = null] = ['trace', 'save', 'plan'].map(args.text);
   if (args.has('shrink') || [traceFile, saveFile, planFile].some((file) => file !== null)) {
     const plan = planFile === null ? null : readPlan(planFile);
-    return replay({ ...wanted, plan, traceFile, saveFile, shrink: args.has('shrink'), tell });
+    return replay({ ...wanted, plan, planFile, traceFile, saveFile, shrink: args.has('shrink'), tell });
   }
   const summary = new Summary();
   const progress = new Progress(wanted.runs, tell);

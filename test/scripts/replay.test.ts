@@ -26,13 +26,14 @@ t.test('replay: the trace of a failing run is complete and ends with the violati
         { atMs: 20_000, fault: { kind: 'full-disk', node: 2, freeBytes: 0, forMs: 2_000 } },
       ],
     },
+    planFile: 'plan.json',
     traceFile,
     saveFile: null,
     shrink: false,
     tell: (line) => told.push(line),
   });
   t.equal(code, 1);
-  t.match(told.join('\n'), /FAILED/);
+  t.match(told.join('\n'), /FAILED.*again.* -- --plan plan.json --mutant full-forever --trace/s);
   const lines = (await readFile(traceFile, 'utf8')).trimEnd().split('\n');
   t.ok(lines.length > 100, `${lines.length} lines`);
   t.match(lines.at(-1), /FOUND {4}/);

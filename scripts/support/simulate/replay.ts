@@ -22,6 +22,8 @@ export interface ReplayOptions {
   readonly smallBounds: boolean;
   /** Replaces the plan that the seed implies. */
   readonly plan: Plan | null;
+  /** Where `plan` is from. */
+  readonly planFile?: string | null;
   readonly traceFile: string | null;
   /** File to which the plan is written, for `--plan`. */
   readonly saveFile: string | null;
@@ -42,7 +44,7 @@ export async function replay(options: ReplayOptions): Promise<number> {
     tell(`seed ${plan.seed}: every promise held (trace hash ${report.traceHash})`);
     return 0;
   }
-  tell(describeFailure(report, options));
+  tell(describeFailure(report, { ...options, planFile: saveFile ?? options.planFile ?? null }));
   return 1;
 }
 

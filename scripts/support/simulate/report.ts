@@ -9,6 +9,8 @@ export interface ReplayFlags {
   readonly profile: string | null;
   readonly mutant: string | null;
   readonly smallBounds: boolean;
+  /** Holds the plan that ran, in place of the seed's. */
+  readonly planFile?: string | null;
 }
 
 export function describeFailure(report: RunReport, asked: ReplayFlags, last: readonly string[] = []): string {
@@ -25,11 +27,15 @@ export function describeFailure(report: RunReport, asked: ReplayFlags, last: rea
   ].join('\n');
 }
 
-function replayCommand(seed: number, { seconds, nodes, profile, mutant, smallBounds }: ReplayFlags): string {
-  const flags = [
+function replayCommand(seed: number, asked: ReplayFlags): string {
+  const { seconds, nodes, profile, mutant, smallBounds, planFile = null } = asked;
+  const ofSeed = [
     `--seed ${seed} --runs 1 --seconds ${seconds}`,
     nodes === null ? '' : ` --nodes ${nodes}`,
     profile === null ? '' : ` --profile ${profile}`,
+  ];
+  const flags = [
+    ...(planFile === null ? ofSeed : [`--plan ${planFile}`]),
     mutant === null ? '' : ` --mutant ${mutant}`,
     smallBounds ? ' --small-bounds' : '',
   ];
