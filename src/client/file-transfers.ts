@@ -19,6 +19,7 @@ import type { FileEntry } from '../protocol/requests.ts';
 import { callSafely } from './listeners.ts';
 import { CallRefused, NodeCalls, type NodeCallsOptions } from './node-calls.ts';
 import type { Digest, FileSource, FileTaker } from './ports.ts';
+import { backOffMs } from './server-pool.ts';
 import type { Outcome, RequestOf } from './types.ts';
 
 /** `bytes` of `total` are done: stored by a majority (sending), or accepted by the taker (fetching). */
@@ -39,7 +40,10 @@ export type SendFileOptions = Omit<
 const prefix = '/api/v1/files';
 /** Refusals of the message after which the missing chunks are uploaded again. */
 const uploadRefusals: ReadonlySet<ErrorCode> = new Set(['UPLOAD_INCOMPLETE', 'UNKNOWN_UPLOAD']);
-/** A proxy may choose the same node several times in a row. An attempt sends only the missing chunks. */
+/**
+ * A proxy may choose the same node several times in a row, and the pauses outlast a short fault between two nodes. An attempt sends only the
+ * missing chunks.
+ */
 const maxUploadAttempts = 15;
 const maxFetchAttempts = 5;
 
@@ -101,6 +105,7 @@ export class FileTransfers {
         report();
       }
     };
+    const { clock, random } = this.#options;
     for (let attempt = 1; ; attempt++) {
       const refusal = await upload().then(() => null, refusalFor);
       stopIfAborted();
@@ -110,6 +115,7 @@ export class FileTransfers {
       if (!isIncomplete || attempt >= maxUploadAttempts) return outcome;
       // The node that refused may have no link to the one that took the upload, so repeating it there would change nothing.
       calls.useNextNode();
+      await new Promise<void>((resolve) => clock.after(backOffMs(attempt, random), resolve));
     }
   }
 

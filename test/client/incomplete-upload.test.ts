@@ -1,17 +1,17 @@
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
-import { systemClock } from '../../src/base/system-clock.ts';
 import { FileTransfers } from '../../src/client/file-transfers.ts';
-import { systemDigest } from '../../src/client/http-caller.ts';
+import { VirtualClock } from '../harness/virtual-clock.ts';
 
 t.test(
-  'file transfers: an upload that one node finds complete and another does not is offered to each',
+  'file transfers: an upload that one node finds complete and another does not is offered to each, for seconds',
   async (t) => {
     const asked: number[] = [];
+    const clock = new VirtualClock();
     const transfers = new FileTransfers({
-      clock: systemClock,
+      clock,
       random: seededRandom(1),
-      digest: systemDigest,
+      digest: { sha256: async () => '0'.repeat(64) },
       addresses: () => [1, 2, 3].map((port) => ({ host: 'node', port })),
       session: () => ({ id: '', secret: '' }),
       giveUpMs: 60_000,
@@ -25,7 +25,11 @@ t.test(
       send: async () => ({ kind: 'rejection', code: 'UPLOAD_INCOMPLETE', text: '' }),
     });
     const source = { name: 'a', type: 'text/plain', bytes: 1, read: async () => Uint8Array.of(1) };
-    t.match(await transfers.send('bob', source), { code: 'UPLOAD_INCOMPLETE' });
+    const outcome = transfers.send('bob', source);
+    await clock.advance(4_000);
+    t.ok(asked.length > 3 && asked.length < 15, `${asked.length} attempts`);
+    await clock.advance(6_000);
+    t.match(await outcome, { code: 'UPLOAD_INCOMPLETE' });
     t.strictSame(asked, Array(5).fill([1, 2, 3]).flat());
   },
 );
