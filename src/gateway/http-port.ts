@@ -27,7 +27,7 @@ import { HttpConnections } from './http/http-connections.ts';
 import { queuePipelinedRequests } from './http/pipelined-requests.ts';
 import { sendProblem } from './http/problems.ts';
 import { logRequests, requestIdOf } from './http/request-log.ts';
-import { readStrictJson, requireUnicodeQueries } from './http/request-text.ts';
+import { acceptCarelessContentTypes, readStrictJson, requireUnicodeQueries } from './http/request-text.ts';
 import { addPages } from './http/web-pages.ts';
 import { type NativeSocket, webSocketBounds } from './native/native-socket.ts';
 import { WireSocket } from './native/wire-socket.ts';
@@ -98,6 +98,7 @@ export function buildHttp(options: HttpOptions): FastifyInstance {
   app.setNotFoundHandler((_request, reply) =>
     reply.code(404).send({ code: 'BAD_REQUEST', text: 'There is no such address.' }),
   );
+  acceptCarelessContentTypes(app);
   readStrictJson(app);
   requireUnicodeQueries(app);
   const pages = addPages(app, options);

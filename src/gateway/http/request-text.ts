@@ -31,6 +31,23 @@ export function charsetOf(contentType: string | undefined): string | undefined {
   return quoted ?? plain;
 }
 
+/**
+ * Fastify refuses a content type whose parameters break the grammar, but programs send `application/json; utf-8` and unquoted boundaries
+ * with `=`. So only the parameters that are used remain, in quotes.
+ */
+export function acceptCarelessContentTypes(app: FastifyInstance): void {
+  app.addHook('onRequest', async ({ raw: { headers } }) => {
+    const declared = headers['content-type'];
+    if (!declared?.includes(';')) return;
+    const [, boundary] = /;\s*boundary="?([^";]*)/i.exec(declared) ?? [];
+    const used = Object.entries({ charset: charsetOf(declared), boundary: boundary?.trimEnd() });
+    const parameters = used.flatMap(([name, value]) =>
+      value === undefined ? [] : `${name}=${JSON.stringify(value)}`,
+    );
+    headers['content-type'] = [...declared.split(';', 1), ...parameters].join('; ');
+  });
+}
+
 /** Undefined: no JSON, or one that `parseStrictJson` refuses. Throws as `requestText` does. */
 export function requestJson(contentType: string | undefined, body: Uint8Array): unknown {
   const text = requestText(contentType, body);

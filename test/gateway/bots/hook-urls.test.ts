@@ -45,6 +45,14 @@ t.test('url: answers as the chat that the sender was written for', async (t) => 
   t.strictSame(await texts(), ['one', 'two', 'three', 'four', 'five\n(file not stored: graph.png)']);
 });
 
+t.test('url: the boundary of a form needs no quotes', async (t) => {
+  const { path, texts } = await createHook('boundary');
+  const form = '--=_a/b\r\nContent-Disposition: form-data; name="content"\r\n\r\nhi\r\n--=_a/b--\r\n';
+  for (const boundary of ['=_a/b', '"=_a/b"; charset=utf-8'])
+    t.equal(await post(path, form, { 'content-type': `multipart/form-data; boundary=${boundary}` }), '204 ');
+  t.strictSame(await texts(), ['hi', 'hi']);
+});
+
 t.test('url: a repeated delivery posts nothing twice, on any node', async (t) => {
   const { path, texts } = await createHook('repeated');
   const push = { ...servicePayloads.github, commits: Array(2_048).fill(servicePayloads.github.commits[0]) };

@@ -48,6 +48,18 @@ t.test('bodies: UTF-16 and byte order marks are decoded, and an unknown charset 
   });
 });
 
+t.test('bodies: parameters of the content type need not follow the grammar', async (t) => {
+  const careless = ['; utf-8', '; charset=', ';charset = utf-8', '; a=b c; charset=utf-8 ;', '; a="b'];
+  for (const rest of careless)
+    t.equal(
+      (await post('/sessions', Buffer.from(login('grün')), `application/json${rest}`)).status,
+      201,
+      rest,
+    );
+  const declared = 'application/json; odata; charset = latin1';
+  t.equal((await post('/sessions', latin1(login('grün')), declared)).status, 201);
+});
+
 t.test('bodies: a password with an unpaired surrogate is rejected', async (t) => {
   const half = Buffer.from('{"user":"half","password":"pass \\ud83d"}');
   t.match(await post('/accounts', half), {
