@@ -17,6 +17,7 @@ import type { Material } from '../tls/material.ts';
 import type { MaterialSource } from '../tls/transport-security.ts';
 import type { Admission } from './connections/address-limits.ts';
 import type { Counters } from './connections/counters.ts';
+import { paceRequestBodies } from './connections/paced-body.ts';
 import { PacedWebSocket } from './connections/paced-web-socket.ts';
 import { type Refusals, refusalText } from './connections/refusals.ts';
 import { guardHandshakes, serverOptions } from './connections/secure-server.ts';
@@ -179,6 +180,7 @@ function createApp({ tls, counters, connectionsPerAddress, refusals, ...options 
   };
   const app = create();
   queuePipelinedRequests(app.server);
+  paceRequestBodies(app.server);
   const event = tls === null ? 'connection' : 'secureConnection';
   const connections = new HttpConnections(app.server, event, bounds, guards);
   if (!proxies.isEmpty) resolveClientAddresses(app, proxies, connections);

@@ -9,6 +9,7 @@ import { isIP, type LookupFunction } from 'node:net';
 import { attemptOptions } from '../../base/address-attempts.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KIB } from '../../base/limits.ts';
+import { paceBody } from '../connections/paced-body.ts';
 import { type HookAddressRules, isPublicAddress, urlFault } from '../requests/hook-address.ts';
 import { ConnectionPool } from './connection-pool.ts';
 
@@ -109,15 +110,16 @@ export class GuardedCaller implements OutboundCaller {
         status: response.statusCode ?? 0,
         ...(retryAfterMs === null ? {} : { retryAfterMs }),
       } as const;
-      const chunks: Buffer[] = [];
+      const space = Buffer.allocUnsafe(keepBytes ?? 0);
       let bytes = 0;
       answerOf = (fault) => {
         if (keepBytes === undefined) return answer;
-        const kept = Buffer.concat(chunks, Math.min(bytes, keepBytes));
+        const kept = Buffer.from(space.subarray(0, bytes));
         return { ...answer, content: { headers: response.headers, body: kept, isComplete: fault === '' } };
       };
+      paceBody(response);
       response.on('data', (chunk: Buffer) => {
-        chunks.push(chunk);
+        chunk.copy(space, bytes);
         bytes += chunk.length;
         if (bytes > (keepBytes ?? maxResponseBytes)) end('the answer is too long');
       });

@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Counters } from '../connections/counters.ts';
+import { paceRequestBodies } from '../connections/paced-body.ts';
 import { PacedWebSocket } from '../connections/paced-web-socket.ts';
 import { asksForWebSocket } from '../connections/upgrade-requests.ts';
 import { webSocketBounds } from '../native/native-socket.ts';
@@ -51,6 +52,7 @@ export class UpgradeDetector {
     this.#http = createServer((_request, response) => {
       response.writeHead(426, { connection: 'close', upgrade: 'websocket' }).end();
     });
+    paceRequestBodies(this.#http);
     this.#http.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head));
     this.#http.on('clientError', (_error, socket) => socket.destroy());
   }

@@ -14,6 +14,7 @@ import {
 import type { Material } from '../../tls/material.ts';
 import type { MaterialSource } from '../../tls/transport-security.ts';
 import { portError } from '../connections/listen.ts';
+import { paceRequestBodies } from '../connections/paced-body.ts';
 import { serverOptions } from '../connections/secure-server.ts';
 import { requireToken } from './operations-token.ts';
 
@@ -75,6 +76,7 @@ function createServer(options: DiskSpaceWaitOptions, alarm: () => string): Fasti
   const base = { logger: false, forceCloseConnections: true };
   const server: FastifyInstance =
     tls === null ? fastify(base) : fastify({ ...base, https: serverOptions(tls) });
+  paceRequestBodies(server.server);
   server.get('/healthz', () => ({ status: 'alive' }));
   server.get('/readyz', (_request, reply) => reply.code(503).send({ reason: alarm() }));
   server.get('/cluster', { onRequest: requireToken(options) }, () => ({

@@ -72,3 +72,17 @@ t.test('floods: repeated requests for the list of who is online take a turn each
   client.send(requests);
   t.ok((await turnsUntil(client.next(({ q, ok }) => q === 99 && ok === true))) >= requests.length);
 });
+
+/** A request whose body has a chunk for each byte. */
+function inSingleBytes(path: string, body: string, connection: string): string {
+  const head = `POST ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nConnection: ${connection}`;
+  return `${head}\r\nTransfer-Encoding: chunked\r\n\r\n${body.replace(/./g, '1\r\n$&\r\n')}0\r\n\r\n`;
+}
+
+t.test('floods: a body in single bytes is accepted, also behind one that nobody reads', async (t) => {
+  const account = JSON.stringify({ user: 'bytes', password: 'secret' }).padStart(60_000);
+  const socket = connect(node.httpPort, '127.0.0.1');
+  socket.write(inSingleBytes('/api/v1/groups', account, 'keep-alive'));
+  socket.write(inSingleBytes('/api/v1/accounts', account, 'close'));
+  t.strictSame((await socket.toArray()).join('').match(/(?<=HTTP\/1.1 )\d+/g), ['401', '201']);
+});

@@ -130,6 +130,24 @@ t.test(
   },
 );
 
+t.test('caller: keeps the beginning of a response in single bytes', async (t) => {
+  const text = '0123456789'.repeat(10_000);
+  const chunks = `${text.replace(/./g, '1\r\n$&\r\n')}0\r\n\r\n`;
+  const server = createServer(({ socket }) => {
+    socket.end(`HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n${chunks}`);
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  t.teardown(() => void server.close());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const caller = new GuardedCaller(systemClock, { allowPrivate: true });
+  for (const keepBytes of [50_005, text.length, 2 * text.length]) {
+    const answer = await caller.call({ url, headers: {}, keepBytes }, open);
+    const content = answer.kind === 'answered' ? answer.content : undefined;
+    t.ok(String(content?.body) === text.slice(0, keepBytes), `${keepBytes} bytes`);
+    t.equal(content?.isComplete, keepBytes >= text.length);
+  }
+});
+
 t.test('caller: reads Retry-After in seconds or as a date', async (t) => {
   const nowMs = Date.UTC(2026, 0, 1);
   t.equal(retryAfter('120', nowMs), 120_000);
