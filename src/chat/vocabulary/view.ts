@@ -136,6 +136,7 @@ export interface FilesView {
   addedSince(additions: number): readonly ManifestAddress[] | null;
   file(id: FileId): FileReference | undefined;
   lease(account: AccountId, manifest: ManifestAddress): UploadLease | undefined;
+  leaseCount(account: AccountId): number;
   /** Bytes of the account's messages and uploads. */
   bytesOf(account: AccountId): number;
   readonly clusterBytes: number;

@@ -111,10 +111,15 @@ export class Uploads {
     return lease === undefined || lease.untilMs - view.clusterMs < renewBelowMs;
   }
 
-  /** Adds the figures when the account's own quota is exhausted: its user can delete files. */
+  /** Adds the figures when the cause lies with the account, since its user can do something about it. */
   #explained(error: unknown, account: AccountId, bytes: number): unknown {
     if (!(error instanceof CodedError) || error.code !== 'QUOTA_EXCEEDED') return error;
     const { view, quota } = this.#options;
+    const unfinished = view.files.leaseCount(account);
+    if (unfinished >= defaultFileBounds.leasesPerAccount) {
+      const text = `You have ${unfinished} unfinished uploads. Each ends within a day, or when its file is sent.`;
+      return new CodedError(error.code, text);
+    }
     const taken = view.files.bytesOf(account);
     if (taken + chargedBytes(bytes) <= quota.accountBytes) return error;
     const [total, used] = [quota.accountBytes, taken].map(formatBytes);

@@ -96,7 +96,8 @@ export const de: Catalogue = {
     UNKNOWN_FILE: 'Diese Datei gibt es nicht.',
     TOO_LONG: 'Der Text ist zu lang.',
     TOO_LARGE: 'Die Datei ist zu groß.',
-    QUOTA_EXCEEDED: 'Der Speicherplatz für Dateien reicht nicht aus.',
+    QUOTA_EXCEEDED:
+      'Der Speicherplatz für Dateien reicht nicht aus, oder zu viele sind erst teilweise übertragen.',
     LOW_SPACE: 'Die Server haben zu wenig Speicherplatz.',
     BUSY: 'Der Server ist überlastet. Bitte versuche es noch einmal.',
     UNAVAILABLE: 'Der Dienst ist nicht verfügbar. Bitte versuche es noch einmal.',

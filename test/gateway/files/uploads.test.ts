@@ -173,6 +173,15 @@ t.test('upload: a file over the limit, and over the quota, is refused before any
   t.equal((await fay.begin(node, makeFile(chunkBytes, 9))).status, 200);
 });
 
+t.test('upload: one too many is refused with that reason, until another is cancelled', async (t) => {
+  const zed = await caller(first, 'zed');
+  for (let bytes = 1; bytes <= 32; bytes++) await zed.begin(first, makeFile(bytes));
+  const refused = await zed.begin(second, makeFile(33));
+  t.match(await refused.json(), { code: 'QUOTA_EXCEEDED', detail: /^You have 32 unfinished uploads/ });
+  await zed.call(first, 'DELETE', `/uploads/${makeFile(1).address}`);
+  t.equal((await zed.begin(second, makeFile(33))).status, 200);
+});
+
 t.test('upload: without a majority it gets UNAVAILABLE and Retry-After', async (t) => {
   const gus = await caller(first, 'gus');
   await gus.begin(first, file);
