@@ -53,6 +53,15 @@ t.test('refusals: the end of a session explains unknown outcomes', async (t) => 
   t.ok(isRefusal({ outcome: 'AUTH_REQUIRED' }, troubled));
 });
 
+t.test('refusals: an upload may lack its session only if the client has to log in again', async (t) => {
+  const upload: Answer = { ...send, op: 'file', outcome: 'AUTH_REQUIRED' };
+  const login: Answer = { ...send, op: 'login' };
+  const count = (...answers: Answer[]): number => checkRefusals(answers, troubled).length;
+  t.equal(count(upload, { ...send, client: 'bob' }, login, send), 0);
+  t.equal(count(upload, send, login), 1);
+  t.equal(count(login, upload, { ...login, client: 'bob' }), 1);
+});
+
 t.test('refusals: LOW_SPACE is allowed once a disk was full', async (t) => {
   t.ok(isRefusal({ outcome: 'LOW_SPACE' }, troubled));
   t.notOk(isRefusal({ outcome: 'LOW_SPACE' }, { ...troubled, fullSinceMs: 9_500 }));

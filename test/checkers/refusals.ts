@@ -50,6 +50,7 @@ const codesByOperation: Readonly<Partial<Record<RequestedOperation, readonly Err
   amend: ['UNKNOWN_MESSAGE'],
 };
 
+const needLogin: ReadonlySet<RequestedOperation> = new Set(['send', 'file', 'history', 'amend']);
 const reads: ReadonlySet<RequestedOperation> = new Set(['history', 'users', 'find']);
 
 /**
@@ -58,7 +59,7 @@ const reads: ReadonlySet<RequestedOperation> = new Set(['history', 'users', 'fin
  */
 export function checkRefusals(answers: readonly Answer[], faults: FaultTimes): Violation[] {
   return answers
-    .filter((answer) => !hasReason(answer, faults))
+    .filter((answer) => !hasReason(answer, faults) && !precedesLogin(answer, answers))
     .map(({ client, op, outcome, requestedAtMs, atMs }) => {
       const asked = `${op} of ${client}, asked at ${seconds(requestedAtMs)}`;
       return { kind: 'refused', text: `${asked}, was told ${outcome} at ${seconds(atMs)} without a reason` };
@@ -81,6 +82,16 @@ function hasReason(answer: Answer, faults: FaultTimes): boolean {
     default:
       return codesByOperation[op]?.includes(outcome) ?? false;
   }
+}
+
+/** An upload has connections of its own, so it can meet the end of the session before its client does. Then a login comes next. */
+function precedesLogin(upload: Answer, answers: readonly Answer[]): boolean {
+  if (upload.op !== 'file' || upload.outcome !== 'AUTH_REQUIRED') return false;
+  const next = answers
+    .slice(answers.indexOf(upload))
+    .filter(({ client }) => client === upload.client)
+    .find(({ op, outcome }) => op === 'login' || (outcome === 'receipt' && needLogin.has(op)));
+  return next?.op === 'login';
 }
 
 function isSince(sinceMs: number | null, atMs: number): boolean {

@@ -69,7 +69,9 @@ export class Run {
     this.plan = plan;
     const { world } = this;
     const stream = (number: number): ReturnType<typeof seededRandom> => seededRandom(plan.seed * 64 + number);
-    const bounds = { sessionIdleMs: plan.sessionIdleMs, anonymousSessionIdleMs: plan.sessionIdleMs };
+    const { sessionIdleMs } = plan;
+    // In a long run, faults leave more uploads unfinished than an account may have.
+    const bounds = { sessionIdleMs, anonymousSessionIdleMs: sessionIdleMs, leasesPerAccount: 100_000 };
     this.records = new Records(world, this.outcomes);
     this.watch = new Watch(world, this.happened, bounds);
     const ids = Array.from({ length: plan.nodes }, (_, i) => i + 1);
