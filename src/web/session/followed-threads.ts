@@ -4,11 +4,12 @@ import { limits } from '../../base/limits.ts';
 import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
 import type { AppState, MessagePlace } from '../model/app-state.ts';
-import { findFollowed } from '../model/threads.ts';
+import { type FollowedThread, findFollowed } from '../model/threads.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 
 const maxSingleLoads = 20;
+const maxListed = limits.historyDefaultMessages;
 
 export class FollowedThreads {
   readonly #client: Pick<Client, 'ask'>;
@@ -42,7 +43,7 @@ export class FollowedThreads {
     else this.#outdated = null;
   }
 
-  /** False if a request failed, as on a node that is too old to answer for one thread. */
+  /** False if a request failed, as on a node that is too old to answer for one thread, or if an unknown thread may move up into the list. */
   async #loadSome(roots: readonly MessagePlace[]): Promise<boolean> {
     const outcomes = await Promise.all(roots.map((root) => this.#client.ask({ op: 'threads', ...root })));
     const known = this.#store.state.followedThreads;
@@ -52,11 +53,10 @@ export class FollowedThreads {
       if (outcome.kind !== 'receipt') return false;
       threads.push(...outcome.value.threads);
     }
-    threads.sort(
-      ({ root: a }, { root: b }) =>
-        (b.replies?.lastMs ?? 0) - (a.replies?.lastMs ?? 0) || b.sequence - a.sequence,
-    );
-    this.#store.set({ followedThreads: threads.slice(0, limits.historyDefaultMessages) });
+    const last = known[maxListed - 1];
+    const listed = threads.filter((thread) => last === undefined || newestFirst(thread, last) <= 0);
+    if (last !== undefined && listed.length < maxListed) return false;
+    this.#store.set({ followedThreads: listed.sort(newestFirst).slice(0, maxListed) });
     return true;
   }
 
@@ -76,4 +76,8 @@ export class FollowedThreads {
     )
       void this.reloadAll();
   }
+}
+
+function newestFirst({ root: a }: FollowedThread, { root: b }: FollowedThread): number {
+  return (b.replies?.lastMs ?? 0) - (a.replies?.lastMs ?? 0) || b.sequence - a.sequence;
 }

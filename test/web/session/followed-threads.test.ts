@@ -21,7 +21,7 @@ async function openPage() {
         root: message({ conversation, sequence, replies: { count: 1, last: 9, lastMs, users: [] } }),
       }))
       .filter(({ root }) => root.sequence === (only ?? root.sequence));
-    return { kind: 'receipt', value: { threads: threads.reverse() } };
+    return { kind: 'receipt', value: { threads: threads.reverse().slice(0, 100) } };
   };
   const store = new Store({ ...initialState(defaultSettings), me: 'ann' });
   const followed = new FollowedThreads({ ask, onEvent: listeners.push.bind(listeners) } as never, store);
@@ -49,6 +49,18 @@ t.test('threads: a single one is added, moved or removed without loading the oth
   for (const sequence of [2, 6]) await tell({ ev: 'amended', sequence });
   t.same(shown(), [1, 4, 2]);
   t.same(asked, [1, 4, 5, 3, 2]);
+});
+
+t.test('threads: a full list that loses one gets the next, but needs no reload otherwise', async (t) => {
+  const { node, asked, reload, shown, tell } = await openPage();
+  node.roots = Array.from({ length: 110 }, (_, at) => at + 1);
+  await tell({ ev: 'skipped' });
+  node.roots.push(111);
+  for (const sequence of [111, 12, 3]) await reload(sequence);
+  t.same(asked, ['all', 111, 12, 3]);
+  node.roots = node.roots.filter((root) => root !== 50);
+  await reload(50);
+  t.same(shown(), node.roots.slice(-100).reverse());
 });
 
 t.test('threads: all are loaded when the user joins or leaves a group, not when others do', async (t) => {
