@@ -152,11 +152,18 @@ await inBrowser(
       await ann.press('Cancel sending wrong.bin');
       release();
       const [tab] = await Promise.all([context.waitForEvent('page'), ann.press('Open page.pdf')]);
-      await until('the viewer shows the PDF', screenMs, () =>
-        tab.frames().some((frame) => frame.url().startsWith('chrome-extension:')),
-      );
-      await tab.close();
+      const isShown = () => tab.frames().some((frame) => frame.url().startsWith('chrome-extension:'));
+      await until('the viewer shows the PDF', screenMs, isShown);
       t.equal(await page.getByText('wrong.bin').count(), 0);
+
+      await page.bringToFront();
+      await page.getByRole('link', { name: /^Threads/ }).click();
+      await page.locator('#composer').waitFor({ state: 'detached' });
+      await page.goBack();
+      await page.getByRole('button', { name: 'Open page.pdf' }).waitFor();
+      await tab.reload();
+      await until('the tab can load it again after its message has left the screen', screenMs, isShown);
+      await tab.close();
     });
 
     t.test('services: an administrator invites people, and the page is an app to install', async (t) => {

@@ -1,4 +1,4 @@
-/** Images and previews of links, loaded from the cluster when they are shown. Images are blob URLs. */
+/** Keeps the blob URLs of images, previews of links and files in tabs. The first two are loaded from the cluster when they are shown. */
 import type { FileEntry, PersonEntry } from '../../protocol/requests.ts';
 import type { App } from '../session/app.ts';
 import { fetchPreview } from './browser-login.ts';
@@ -26,11 +26,15 @@ export interface PagePreview {
   readonly image: string | null;
 }
 
+/** The last so many files that were opened in tabs can be reloaded and saved there. */
+const keptTabs = 8;
+
 export class Media {
   readonly #app: Pick<App, 'client'>;
   readonly #images = new LoadCache<LoadedImage>(60, ({ address }) => revoke(address));
   readonly #pictures = new LoadCache<string>(500, revoke);
   readonly #previews = new LoadCache<PagePreview>(200, ({ image }) => revoke(image));
+  readonly #inTabs: string[] = [];
   #hasPreviews = true;
 
   constructor(app: Pick<App, 'client'>) {
@@ -69,6 +73,12 @@ export class Media {
         preview?.image === undefined ? null : imageAddress(preview.image.type, preview.image.data);
       return { title: '', ...preview, image };
     });
+  }
+
+  openInTab(blob: Blob): void {
+    const address = URL.createObjectURL(blob);
+    if (this.#inTabs.push(address) > keptTabs) revoke(this.#inTabs.shift() ?? null);
+    window.open(address, '_blank', 'noopener');
   }
 }
 

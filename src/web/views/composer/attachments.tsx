@@ -1,7 +1,7 @@
 /** Files that go with the next message. */
 
 import { type ComponentChildren, createContext, type JSX } from 'preact';
-import { useContext, useEffect, useState } from 'preact/hooks';
+import { useContext, useState } from 'preact/hooks';
 import type { Conversation } from '../../model/conversations.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
 import { isPreviewable, toFileSource } from '../../platform/file-blobs.ts';
@@ -9,6 +9,7 @@ import { hasKeyboard } from '../../platform/screen.ts';
 import { findComposer, useApp, useTexts, useViewContext } from '../context.ts';
 import { Glyph } from '../controls/avatar.tsx';
 import { IconButton } from '../controls/icons.tsx';
+import { useBlobAddress } from '../controls/use-blob-address.ts';
 import { destinationOf, draftKeyOf } from './use-composer.ts';
 
 export interface Attachment {
@@ -87,11 +88,6 @@ export function Attachments({ files, onRemove }: Props): JSX.Element | null {
 }
 
 function Thumbnail({ file }: { readonly file: File }): JSX.Element | null {
-  const [address, setAddress] = useState<string | null>(null);
-  useEffect(() => {
-    const made = URL.createObjectURL(file);
-    setAddress(made);
-    return () => URL.revokeObjectURL(made);
-  }, [file]);
+  const address = useBlobAddress(file);
   return address === null ? null : <img src={address} alt="" />;
 }

@@ -1,12 +1,13 @@
 /** A file in a message. Images are shown, sound and video play in place, a PDF opens in a tab. */
 
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { FileEntry, MessageEntry } from '../../../protocol/requests.ts';
 import { fetchBlob, isPdf, isPlayable, isPreviewable, saveBlob } from '../../platform/file-blobs.ts';
 import { useViewContext } from '../context.ts';
 import { Glyph } from '../controls/avatar.tsx';
 import { IconButton } from '../controls/icons.tsx';
+import { useBlobAddress } from '../controls/use-blob-address.ts';
 import { useLoaded } from '../controls/use-loaded.ts';
 
 /** Rows that pass by faster load nothing. */
@@ -44,9 +45,9 @@ export function FileCard({
 }
 
 function Download({ file }: { readonly file: FileEntry }): JSX.Element {
-  const { app, texts, formats } = useViewContext();
+  const { app, texts, formats, media } = useViewContext();
   const [done, setDone] = useState<number | null>(null);
-  const [address, setAddress] = useState<string | null>(null);
+  const [loaded, setLoaded] = useState<Blob | null>(null);
   const fetchWith = async (use: (blob: Blob) => void): Promise<void> => {
     if (done !== null) return;
     setDone(0);
@@ -55,19 +56,17 @@ function Download({ file }: { readonly file: FileEntry }): JSX.Element {
     if (blob === null) app.showError(texts.message.downloadFailed);
     else use(blob);
   };
-  const show = (shown: string): void => {
-    setAddress(shown);
+  const show = (blob: Blob): void => {
+    setLoaded(blob);
     // After a long download the browser blocks the tab; a second click then opens it at once.
-    if (isPdf(file)) window.open(shown, '_blank', 'noopener');
+    if (isPdf(file)) media.openInTab(blob);
   };
-  const open = (): void =>
-    address === null ? void fetchWith((blob) => show(URL.createObjectURL(blob))) : show(address);
-  useEffect(() => () => void (address !== null && URL.revokeObjectURL(address)), [address]);
+  const open = (): void => (loaded === null ? void fetchWith(show) : show(loaded));
   return (
     <div class="file">
-      {address !== null && isPlayable(file) && <Player address={address} file={file} />}
+      {loaded !== null && isPlayable(file) && <Player blob={loaded} file={file} />}
       <FileLine name={file.name} size={formats.bytes(file.bytes)}>
-        {isPlayable(file) && address === null && (
+        {isPlayable(file) && loaded === null && (
           <IconButton icon="play" label={texts.message.play(file.name)} onClick={open} />
         )}
         {isPdf(file) && <IconButton icon="open" label={texts.file.open(file.name)} onClick={open} />}
@@ -106,12 +105,14 @@ export function FileLine({
 }
 
 function Player({
-  address,
+  blob,
   file: { name, type },
 }: {
-  readonly address: string;
+  readonly blob: Blob;
   readonly file: FileEntry;
-}): JSX.Element {
+}): JSX.Element | null {
+  const address = useBlobAddress(blob);
+  if (address === null) return null;
   const attributes = { src: address, 'aria-label': name, controls: true, autoplay: true };
   return type.startsWith('video/') ? <video {...attributes} /> : <audio {...attributes} />;
 }
