@@ -128,18 +128,29 @@ await inBrowser({ label: 'writing' }, async (env) => {
 
       await page
         .locator('#attach')
-        .setInputFiles({ name: 'beep.wav', mimeType: 'audio/wav', buffer: silentSound(800) });
+        .setInputFiles({ name: 'beep.wav', mimeType: 'audio/wav', buffer: silentSound(120 * 8_000) });
       await page.getByRole('button', { name: 'Send' }).click();
       await page.getByRole('button', { name: 'Play beep.wav' }).click();
-      const isPlayable = "document.querySelector('audio')?.duration === 0.1";
-      await until('the sound is loaded', screenMs, () => page.evaluate<boolean>(isPlayable));
-
+      const isPlaying = () =>
+        page.evaluate<boolean>(
+          "[...document.querySelectorAll('audio')].some((one) => one.duration === 120 && !one.paused)",
+        );
+      await until('the sound plays', screenMs, isPlaying);
       await page.locator('#composer').focus();
+      await page.keyboard.insertText('line\n'.repeat(100));
+      await page.keyboard.press('Enter');
+      await page
+        .locator('article[data-sequence]')
+        .filter({ hasText: /line\s*line/ })
+        .waitFor();
+
       await page.keyboard.insertText('long '.repeat(2_000));
       await page.getByRole('button', { name: 'Attach it as a file' }).click();
       t.equal(await page.locator('#composer').inputValue(), '');
       await page.keyboard.press('Enter');
       await page.getByRole('button', { name: 'Download message.md' }).waitFor();
+      await page.getByRole('button', { name: 'Download beep.wav' }).waitFor({ state: 'hidden' });
+      t.ok(await isPlaying(), 'the sound continues out of view');
       t.same(errors, []);
       await page.close();
     },

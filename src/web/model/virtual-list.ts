@@ -76,4 +76,12 @@ export class VirtualList {
     const end = heights.rowAt(top + height + overscan) + 1;
     return { start, end };
   }
+
+  /** The rows of the range and the row `keptKey`, in order. */
+  positions({ start, end }: Range, keptKey: string | null): readonly number[] {
+    const inRange = Array.from({ length: end - start }, (_, at) => start + at);
+    const kept = keptKey === null ? -1 : this.heights.indexOf(keptKey);
+    if (kept < 0 || inRange.includes(kept)) return inRange;
+    return kept < start ? [kept, ...inRange] : [...inRange, kept];
+  }
 }

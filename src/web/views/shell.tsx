@@ -128,7 +128,8 @@ function shortcutOf(event: KeyboardEvent, app: App): (() => void) | null {
   // Within a text, the keys move the caret.
   const isInText = event.target instanceof HTMLTextAreaElement && event.target.selectionEnd > 0;
   if (isCommand && key === 'ArrowUp' && !isInText)
-    return () => [...(activeColumn()?.querySelectorAll<HTMLElement>('.message') ?? [])].at(-1)?.focus();
+    return () =>
+      [...(activeColumn()?.querySelectorAll<HTMLElement>('.message:not(.is-away)') ?? [])].at(-1)?.focus();
   if (isCommand && key === '/') return () => app.showDialog({ kind: 'help' });
   if (altKey && (key === 'ArrowDown' || key === 'ArrowUp')) {
     return () => openAdjacentConversation(app, key === 'ArrowDown' ? 1 : -1, shiftKey);

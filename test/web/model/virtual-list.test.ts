@@ -108,3 +108,12 @@ t.test(
     );
   },
 );
+
+t.test('list: a kept row is rendered once and in order, wherever it is', async (t) => {
+  const list = new VirtualList(() => 50);
+  list.heights.setKeys(keys(0, 9));
+  const positions = (kept: string | null) => list.positions({ start: 4, end: 6 }, kept);
+  t.same(positions('m3'), [3, 4, 5]);
+  t.same(positions('m6'), [4, 5, 6]);
+  for (const kept of ['m4', 'm5', 'm99', null]) t.same(positions(kept), [4, 5]);
+});

@@ -30,6 +30,7 @@ interface Props {
   readonly endsRun: boolean;
   readonly isActive: boolean;
   readonly isHighlighted: boolean;
+  readonly isAway: boolean;
   readonly onJump: (sequence: number) => void;
 }
 

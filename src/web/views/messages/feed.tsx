@@ -61,6 +61,8 @@ export class Feed extends Component<FeedProps, FeedState> {
   #focusKey: string | null = null;
   /** Message focused by a click or jump, not by arrow keys. */
   #clickedKey: string | null = null;
+  /** Message whose sound or video was started last. It stays rendered, or it would stop. */
+  #playedKey: string | null = null;
   #observer: ResizeObserver | null = null;
 
   constructor(props: FeedProps) {
@@ -104,7 +106,6 @@ export class Feed extends Component<FeedProps, FeedState> {
     this.#readScrollPosition();
     this.#setRows(rows);
     this.#rendered = this.#layout.range(this.#height);
-    const { start, end } = this.#rendered;
     const name = thread === null ? titleOf(conversation, context) : texts.threads.one;
     return (
       <div class="feed-frame">
@@ -126,20 +127,13 @@ export class Feed extends Component<FeedProps, FeedState> {
           }
           onFocusOut={({ relatedTarget }) => relatedTarget !== null && this.#activate(relatedTarget)}
           onFocusIn={(event) => this.#activate(event.target)}
+          onPlayCapture={(event) => {
+            this.#playedKey = rowKeyAt(event.target);
+          }}
         >
           <div ref={this.#before} />
           <div class="rows" ref={this.#list}>
-            {rows.slice(start, end).map((row, at) => (
-              <FeedRow
-                key={row.key}
-                row={row}
-                endsRun={beginsRun(rows[start + at + 1])}
-                feed={this.props}
-                isActive={this.state.activeKey === row.key}
-                isHighlighted={this.state.highlightedKey === row.key}
-                onJump={this.#jump}
-              />
-            ))}
+            {this.#layout.positions(this.#rendered, this.#playedKey).map((at) => this.#renderRow(at))}
           </div>
           <div ref={this.#after} />
         </section>
@@ -154,6 +148,23 @@ export class Feed extends Component<FeedProps, FeedState> {
           </div>
         )}
       </div>
+    );
+  }
+
+  #renderRow(at: number): JSX.Element | null {
+    const [row, next] = this.props.rows.slice(at, at + 2);
+    if (row === undefined) return null;
+    return (
+      <FeedRow
+        key={row.key}
+        row={row}
+        endsRun={beginsRun(next)}
+        feed={this.props}
+        isActive={this.state.activeKey === row.key}
+        isHighlighted={this.state.highlightedKey === row.key}
+        isAway={at < this.#rendered.start || at >= this.#rendered.end}
+        onJump={this.#jump}
+      />
     );
   }
 
@@ -231,11 +242,8 @@ export class Feed extends Component<FeedProps, FeedState> {
     }
     const { heights } = this.#layout;
     const { start, end } = this.#rendered;
-    let row = start;
-    for (const child of list.children) {
-      heights.measure(row, child.getBoundingClientRect().height);
-      row += 1;
-    }
+    for (const [at, row] of list.querySelectorAll(':scope > :not(.is-away)').entries())
+      heights.measure(start + at, row.getBoundingClientRect().height);
     setHeight(this.#before.current, heights.offsetOf(start));
     setHeight(this.#after.current, heights.total - heights.offsetOf(end));
     const top = this.#layout.scrollTop(this.#height);

@@ -43,6 +43,8 @@ export interface MessageRowProps {
   /** The pointer or the focus is on the message. */
   readonly isActive: boolean;
   readonly isHighlighted: boolean;
+  /** It is out of view, and only there to keep playing. */
+  readonly isAway: boolean;
   readonly onJump: (sequence: number) => void;
 }
 
@@ -57,6 +59,7 @@ export class MessageRow extends PureComponent<MessageRowProps> {
       isContinued && 'is-continued',
       isHighlighted && 'is-highlighted',
       isMention && 'is-mention',
+      this.props.isAway && 'is-away',
     ];
     return (
       <article
