@@ -7,8 +7,7 @@ import { writeFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { CodedError } from '../src/base/errors.ts';
 import { limits } from '../src/base/limits.ts';
-import { programCommand } from '../src/base/package-files.ts';
-import type { Arguments, Program } from '../src/cli/program/arguments.ts';
+import type { Arguments } from '../src/cli/program/arguments.ts';
 import { chromiumPath, lacksChromium } from '../test/harness/chromium.ts';
 import type { RealCluster, RealClusterOptions } from '../test/harness/real-cluster.ts';
 import { measureAbsence } from './support/bench/absence.ts';
@@ -17,6 +16,7 @@ import { compare, comparisonTable } from './support/bench/comparison.ts';
 import { comparisonPicture } from './support/bench/comparison-picture.ts';
 import { conclaveTarget } from './support/bench/conclave-target.ts';
 import { type CrowdPlan, measureCrowd } from './support/bench/crowd.ts';
+import { program } from './support/bench/flags.ts';
 import { measureFlood } from './support/bench/flood.ts';
 import { measureFootprint } from './support/bench/footprint.ts';
 import { measureGrowth } from './support/bench/growth.ts';
@@ -31,61 +31,6 @@ import { formatFacts, formatRow, formatRowTitles, formatTable } from './support/
 import type { BenchTarget } from './support/bench/target.ts';
 import { filesystemOf } from './support/filesystem.ts';
 import { readCommandLine, runToEnd, withCluster } from './support/program.ts';
-
-const program: Program = {
-  command: programCommand('bench'),
-  summary: 'Measures durable messages a second, sent by one process through three nodes of its own.',
-  flags: [
-    { name: 'in-flight', value: 'N', help: 'unanswered messages (default: 1, 16, 64, 256 and 1024 in turn)' },
-    { name: 'seconds', value: 'S', help: 'measured time of each (default 5, after 1 unmeasured second)' },
-    {
-      name: 'warm-up',
-      value: 'S',
-      help: 'unmeasured load at the start, while V8 optimizes (default 20; 0 with --people or --growth)',
-    },
-    {
-      name: 'fan-out',
-      value: 'R',
-      help: 'send to a group of R readers on one node; counts messages that all have',
-    },
-    { name: 'bare', help: 'with --fan-out: in turns with a loop that only writes to the sockets' },
-    { name: 'peers', help: 'in turns with etcd and nats-server, where they are installed' },
-    {
-      name: 'rounds',
-      value: 'N',
-      help: 'with --peers or --bare: turns of each; the median counts (default 3)',
-    },
-    { name: 'picture', value: 'FILE', help: 'with --peers: also write a chart as SVG' },
-    {
-      name: 'people',
-      value: 'P',
-      help: 'instead: P clients in groups of 50 on one node, which is then killed',
-    },
-    { name: 'browsers', help: 'with --people: the clients run the code of the chat page' },
-    { name: 'minimal', help: 'with --people: only the chat, with readers that take little CPU time' },
-    { name: 'stop', help: 'with --people: stop the node with SIGTERM instead of SIGKILL' },
-    { name: 'hang', help: 'with --people: pause the node with SIGSTOP instead of killing it' },
-    { name: 'production', help: 'with --people: the profile "production"; all clients share one address' },
-    { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
-    { name: 'files', value: 'F', help: 'with --growth: it also holds F small files (default 0)' },
-    { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
-    { name: 'flood', value: 'P', help: 'instead: longest delays while a bot floods a group of P people' },
-    { name: 'push', value: 'P', help: 'instead: Web Push to P people, also through kills of the leader' },
-    { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
-    { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
-    { name: 'absence', value: 'M', help: 'in a browser: log in over a slow link after missing M messages' },
-    { name: 'search', value: 'M', help: 'without a cluster: search among M messages' },
-    { name: 'connections', value: 'C', help: 'sessions of the client process (default 4)' },
-    {
-      name: 'conversations',
-      value: 'N',
-      help: 'alone, with --peers or --growth: write to N groups at random',
-    },
-    { name: 'bytes', value: 'B', help: 'length of a message (default 200)' },
-    { name: 'one-letter', help: 'alone or with --peers: messages repeat a letter instead of having words' },
-    { name: 'json', help: 'print JSON instead of a table' },
-  ],
-};
 
 const levels = [1, 16, 64, 256, 1_024];
 const peerLevels = [1, 64, 256, 1_024];
@@ -116,6 +61,7 @@ const { numbers, json, mode, picture, text, conversations, crowd, crowdConfig } 
       push: args.integer('push', 50, 10_000) ?? 0,
       growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
       files: args.integer('files', 0, 1_000_000) ?? 0,
+      sessions: args.integer('sessions', 1, limits.sessions) ?? 0,
       groups: args.integer('groups', 1, 20) ?? 1,
       rounds: args.integer('rounds', 1, 99) ?? 3,
       seconds: args.integer('seconds', 1, 3_600) ?? 5,
@@ -161,7 +107,8 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (isGiven('bare') && !isGiven('fan-out')) throw new CodedError('USAGE', '--bare needs --fan-out');
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
-  if (isGiven('files') && !isGiven('growth')) throw new CodedError('USAGE', '--files needs --growth');
+  const ofGrowth = isGiven('growth') ? undefined : ['files', 'sessions'].find(isGiven);
+  if (ofGrowth !== undefined) throw new CodedError('USAGE', `--${ofGrowth} needs --growth`);
   const ofCrowd = isGiven('people')
     ? undefined
     : ['browsers', 'minimal', 'stop', 'hang', 'production'].find(isGiven);
@@ -287,7 +234,8 @@ async function lightPeopleOnly(): Promise<number> {
 }
 
 async function growthOnly(): Promise<number> {
-  const size = { messages: numbers.growth, files: numbers.files, groupsEach: numbers.groups };
+  const { growth: messages, files, sessions, groups: groupsEach } = numbers;
+  const size = { messages, files, groupsEach, sessions: sessions === 0 ? null : sessions };
   const figures = await onCluster((grown) =>
     onCluster((empty) => measureGrowth({ grown, empty }, size, load, planOf([256]))),
   );

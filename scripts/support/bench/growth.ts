@@ -20,15 +20,23 @@ const accountsPerSession = 10;
 const rounds = 3;
 const lineFeed = 10;
 
+interface GrowthSize {
+  readonly messages: number;
+  readonly files: number;
+  readonly groupsEach: number;
+  /** At most one for each account. Null: the default share. */
+  readonly sessions: number | null;
+}
+
 export async function measureGrowth(
   { grown, empty }: Readonly<Record<'grown' | 'empty', RealCluster>>,
-  { messages, files, groupsEach }: Readonly<Record<'messages' | 'files' | 'groupsEach', number>>,
+  { messages, files, groupsEach, sessions: wantedSessions }: GrowthSize,
   load: LoadSettings,
   plan: BenchPlan,
 ) {
   const accounts = Math.min(maxAccounts, Math.ceil(messages / messagesPerAccount));
-  const sessions = Math.ceil(accounts / accountsPerSession);
-  const [person] = await populate(grown, {
+  const sessions = Math.min(accounts, wantedSessions ?? Math.ceil(accounts / accountsPerSession));
+  const people = await populate(grown, {
     accounts,
     sessions,
     messages,
@@ -36,6 +44,8 @@ export async function measureGrowth(
     groupsEach,
     messageBytes: load.valueBytes,
   });
+  // At the limit of sessions, those of the load replace the oldest.
+  const person = people.at(-1);
   assert(person !== undefined, 'somebody is logged in');
   // Years of history were written in minutes, and the store is still compacting them.
   const settleSeconds = await settle(grown);
