@@ -96,6 +96,7 @@ export class ChatMachine implements ChatView {
     this.#clusterMs = entry.clusterMs;
     this.#format = entry.format;
     this.#tables.conversations.closeOldest();
+    this.#tables.sessions.packSome(entry.clusterMs);
     for (const guest of this.#tables.leases.expired(entry.clusterMs)) {
       removeAccount(new EntryContext(entry, this.#tables, null, { account: guest, session: null }, events));
     }

@@ -27,6 +27,8 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/chat/codecs/bytes.ts': { slabBytes: fewEntriesBytes },
   'src/chat/conversations/direct-conversations.ts': { 'defaultDirectBounds.openDirects': [1, 2] },
   'src/chat/conversations/files.ts': { keptAdditions: few },
+  'src/chat/rows/answers-codec.ts': { pieceBytes: few },
+  'src/chat/sessions/answer-packer.ts': { roundMs: [0, 200] },
   'src/chat/sessions/login-order.ts': { slack: few },
   'src/chat/sessions/sessions.ts': { expiriesPerEntry: [1, 1] },
   'src/client/inbox.ts': { maxQueuedEvents: few, maxKnownConversations: [1, 2] },

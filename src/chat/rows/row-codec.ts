@@ -3,10 +3,8 @@
  * Decoders return null for damaged rows and for those of newer versions.
  */
 
-import { SequenceMap } from '../../base/sequence-map.ts';
 import { type ByteReader, ByteWriter, MalformedBytes, readAll } from '../codecs/bytes.ts';
 import { oneOf } from '../codecs/fields.ts';
-import { readResult, writeResult } from '../codecs/receipt-codec.ts';
 import type { GroupAddress, Visibility } from '../vocabulary/group-types.ts';
 import type { TokenId } from '../vocabulary/token-types.ts';
 import type {
@@ -14,9 +12,9 @@ import type {
   ConversationId,
   MembershipData,
   ReceiptData,
-  Result,
   SessionId,
 } from '../vocabulary/types.ts';
+import { type Answers, type PackedAnswers, packAnswers, readAnswers, writeAnswers } from './answers-codec.ts';
 
 const version = 1;
 const sessionVersion = 2;
@@ -120,11 +118,6 @@ export interface MemberData extends MembershipData {
   readonly conversation: ConversationId;
 }
 
-export interface RecordedAnswer {
-  readonly fingerprint: number;
-  readonly result: Result;
-}
-
 export interface SessionData {
   readonly id: SessionId;
   readonly secretHash: string;
@@ -141,7 +134,7 @@ export interface SessionData {
   readonly boundMs: number;
   readonly floor: number;
   readonly highest: number;
-  readonly answers: SequenceMap<RecordedAnswer>;
+  readonly answers: Answers | PackedAnswers;
 }
 
 // Scratch space: `begin` starts every encoding afresh.
@@ -310,12 +303,7 @@ export function encodeSession(session: SessionData): Uint8Array {
   writer.integer(session.boundMs);
   writer.integer(session.floor);
   writer.integer(session.highest);
-  writer.integer(session.answers.size);
-  session.answers.forEach((answer, sequence) => {
-    writer.integer(sequence);
-    writer.integer(answer.fingerprint);
-    writeResult(writer, answer.result);
-  });
+  writeAnswers(writer, session.answers);
   if (session.token !== null) writer.integer(session.token);
   return writer.take();
 }
@@ -340,11 +328,8 @@ export function decodeSession(id: SessionId, value: Uint8Array): SessionData | n
     const boundMs = rowVersion === version ? 0 : reader.integer();
     const floor = reader.integer();
     const highest = reader.integer();
-    const answers = new SequenceMap<RecordedAnswer>();
-    for (let left = reader.count(); left > 0; left--) {
-      const sequence = reader.integer();
-      answers.set(sequence, { fingerprint: reader.integer(), result: readResult(reader) });
-    }
+    // Not the stored bytes: every node must write an answer of an older layout in the current one.
+    const answers = packAnswers(readAnswers(reader));
     const token = rowVersion === tokenSessionVersion ? reader.integer() : null;
     return {
       id,

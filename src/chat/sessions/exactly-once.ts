@@ -1,6 +1,6 @@
 /** Decides whether a request runs. A retry gets the first answer; a request whose answer may have been deleted is refused. */
 
-import type { RecordedAnswer } from '../rows/row-codec.ts';
+import type { RecordedAnswer } from '../rows/answers-codec.ts';
 import type { EntryMetadata } from '../vocabulary/entry-metadata.ts';
 import type { AccountId, Actor, Numbering, RejectionCode, Result, SessionId } from '../vocabulary/types.ts';
 import type { KeyedAnswers } from './keyed-answers.ts';
@@ -37,7 +37,7 @@ export function admit(
   if (session.secretHash !== numbering.secretHash) return refuse('SESSION_EXPIRED');
 
   const { fingerprint } = request;
-  const recorded = session.answers.get(sequence);
+  const recorded = session.answerTo(sequence);
   if (recorded !== undefined) return { kind: 'answer', result: repeat(recorded, fingerprint) };
   if (session.ended) return refuse('SESSION_EXPIRED');
   sessions.use(session, entry);
@@ -56,7 +56,7 @@ export function answerWithoutLogin(
 ): Result {
   const session = liveSession(sessions, numbering.session, { clusterMs });
   if (session?.secretHash !== numbering.secretHash) return { ok: false, code: 'SESSION_EXPIRED' };
-  const recorded = session.answers.get(numbering.sequence);
+  const recorded = session.answerTo(numbering.sequence);
   if (recorded === undefined) return { ok: false, code: session.ended ? 'SESSION_EXPIRED' : 'AUTH_REQUIRED' };
   return repeat(recorded, fingerprint);
 }

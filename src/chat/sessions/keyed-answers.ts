@@ -5,8 +5,9 @@
 import { limits } from '../../base/limits.ts';
 import { integer } from '../codecs/fields.ts';
 import { readResult, writeResult } from '../codecs/receipt-codec.ts';
+import type { RecordedAnswer } from '../rows/answers-codec.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
-import { type RecordedAnswer, rowPrefix } from '../rows/row-codec.ts';
+import { rowPrefix } from '../rows/row-codec.ts';
 import { type RowType, rowType, Table } from '../rows/table.ts';
 import type { EntryMetadata } from '../vocabulary/entry-metadata.ts';
 import type { AccountId, RejectionCode } from '../vocabulary/types.ts';

@@ -1,16 +1,22 @@
 /** A client's session: its account, and the answers to its recent requests. */
 import { assert } from '../../base/assert.ts';
-import type { SequenceMap } from '../../base/sequence-map.ts';
+import {
+  type Answers,
+  type PackedAnswers,
+  packAnswers,
+  type RecordedAnswer,
+  unpackAnswers,
+} from '../rows/answers-codec.ts';
 import type { Row } from '../rows/changes.ts';
-import { encodeSession, type RecordedAnswer, rowPrefix, type SessionData } from '../rows/row-codec.ts';
+import { encodeSession, rowPrefix, type SessionData } from '../rows/row-codec.ts';
 import type { TokenId } from '../vocabulary/token-types.ts';
 import type { AccountId, RejectionCode, SessionId } from '../vocabulary/types.ts';
 import type { SessionView } from '../vocabulary/view.ts';
+import type { AnswerPacker } from './answer-packer.ts';
 
 export class Session implements SessionView, SessionData, Row {
   readonly id: SessionId;
   readonly secretHash: string;
-  readonly key: string;
   readonly parent: SessionId | null;
   noted = false;
   /** Neighbours in the session's list. Written by `UseOrder` only. */
@@ -26,12 +32,12 @@ export class Session implements SessionView, SessionData, Row {
   #floor: number;
   #highest: number;
   /** Answers to requests from `floor` on, at most `inFlightPerSession`. */
-  readonly #answers: SequenceMap<RecordedAnswer>;
+  #answers: Answers | PackedAnswers;
+  readonly #packer: AnswerPacker;
 
-  constructor(data: SessionData) {
+  constructor(data: SessionData, packer: AnswerPacker) {
     this.id = data.id;
     this.secretHash = data.secretHash;
-    this.key = rowPrefix.session + data.id;
     this.parent = data.parent;
     this.#ended = data.ended;
     this.#account = data.account;
@@ -43,6 +49,12 @@ export class Session implements SessionView, SessionData, Row {
     this.#floor = data.floor;
     this.#highest = data.highest;
     this.#answers = data.answers;
+    this.#packer = packer;
+    if (typeof data.answers !== 'string') packer.noteUnpacked(this);
+  }
+
+  get key(): string {
+    return rowPrefix.session + this.id;
   }
 
   /** An ended session answers retries and accepts nothing new. */
@@ -88,17 +100,21 @@ export class Session implements SessionView, SessionData, Row {
     return this.#highest;
   }
 
-  get answers(): SequenceMap<RecordedAnswer> {
+  get answers(): Answers | PackedAnswers {
     return this.#answers;
   }
 
+  answerTo(sequence: number): RecordedAnswer | undefined {
+    return sequence > this.#highest ? undefined : this.#unpacked().get(sequence);
+  }
+
   rejectionOf(sequence: number): RejectionCode | null {
-    const result = this.#answers.get(sequence)?.result;
+    const result = this.answerTo(sequence)?.result;
     return result?.ok === false ? result.code : null;
   }
 
   answered(sequence: number): boolean {
-    return this.#answers.get(sequence) !== undefined;
+    return this.answerTo(sequence) !== undefined;
   }
 
   encode(): Uint8Array {
@@ -129,20 +145,33 @@ export class Session implements SessionView, SessionData, Row {
 
   record(sequence: number, answer: RecordedAnswer): void {
     assert(sequence >= this.#floor && !this.answered(sequence), 'an answer is recorded once');
-    this.#answers.set(sequence, answer);
+    this.#unpacked().set(sequence, answer);
     if (sequence > this.#highest) this.#highest = sequence;
   }
 
   /** Deletes the answers below `lowest`. */
   raiseFloor(lowest: number): void {
     if (lowest <= this.#floor) return;
-    if (lowest - this.#floor < this.#answers.size) {
-      for (let sequence = this.#floor; sequence < lowest; sequence++) this.#answers.delete(sequence);
+    const answers = this.#unpacked();
+    if (lowest - this.#floor < answers.size) {
+      for (let sequence = this.#floor; sequence < lowest; sequence++) answers.delete(sequence);
     } else {
-      this.#answers.forEach((_answer, sequence) => {
-        if (sequence < lowest) this.#answers.delete(sequence);
+      answers.forEach((_answer, sequence) => {
+        if (sequence < lowest) answers.delete(sequence);
       });
     }
     this.#floor = lowest;
+  }
+
+  packAnswers(): void {
+    if (typeof this.#answers !== 'string') this.#answers = packAnswers(this.#answers);
+  }
+
+  #unpacked(): Answers {
+    if (typeof this.#answers === 'string') {
+      this.#answers = unpackAnswers(this.#answers);
+      this.#packer.noteUnpacked(this);
+    }
+    return this.#answers;
   }
 }

@@ -2,13 +2,16 @@
 import { assert } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
 import { SequenceMap } from '../../base/sequence-map.ts';
+import type { RecordedAnswer } from '../rows/answers-codec.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
-import type { RecordedAnswer, SessionData } from '../rows/row-codec.ts';
+import type { SessionData } from '../rows/row-codec.ts';
 import type { EntryMetadata } from '../vocabulary/entry-metadata.ts';
 import type { TokenId } from '../vocabulary/token-types.ts';
 import type { AccountId, SessionId } from '../vocabulary/types.ts';
+import { AnswerPacker } from './answer-packer.ts';
 import { LoginOrder } from './login-order.ts';
 import { Session } from './session.ts';
+import { SessionIndex } from './session-index.ts';
 import { UseOrder } from './use-order.ts';
 
 /** All nodes of a cluster must have the same bounds, since answers depend on them. Tests lower them. */
@@ -46,9 +49,10 @@ export class Sessions {
   readonly #byId = new Map<SessionId, Session>();
   /** An entry logs in at most one session. */
   readonly #byBoundIndex = new Map<number, Session>();
-  readonly #byAccount = new Map<AccountId, Set<Session>>();
+  readonly #byAccount = new SessionIndex<AccountId>();
   /** Live derived sessions by their parent. */
-  readonly #derived = new Map<SessionId, Set<Session>>();
+  readonly #derived = new SessionIndex<SessionId>();
+  readonly #packer = new AnswerPacker();
   readonly #ended = new UseOrder();
   readonly #anonymous = new UseOrder();
   readonly #loggedIn = new UseOrder();
@@ -71,11 +75,11 @@ export class Sessions {
 
   /** Sorted by id, so that a restored node ends them in the same order. */
   of(account: AccountId): readonly Session[] {
-    return [...(this.#byAccount.get(account) ?? [])].sort((a, b) => (a.id < b.id ? -1 : 1));
+    return this.#byAccount.of(account).sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
   open(id: SessionId, secretHash: string, entry: EntryMetadata, parent: SessionId | null = null): Session {
-    const session = new Session({
+    const data: SessionData = {
       id,
       secretHash,
       ended: false,
@@ -89,7 +93,8 @@ export class Sessions {
       floor: 1,
       highest: 0,
       answers: new SequenceMap(),
-    });
+    };
+    const session = new Session(data, this.#packer);
     this.#insert(session);
     this.#changes.put(session);
     return session;
@@ -104,9 +109,8 @@ export class Sessions {
 
   /** The least recently used session derived from `parent`, if there is no room for another one. */
   oldestToMakeRoom(parent: Session): Session | null {
-    const derived = this.#derived.get(parent.id);
-    if (derived === undefined || derived.size < this.bounds.derivedSessions) return null;
-    return leastRecentlyUsed([...derived]);
+    if (this.#derived.count(parent.id) < this.bounds.derivedSessions) return null;
+    return leastRecentlyUsed(this.#derived.of(parent.id));
   }
 
   /**
@@ -115,9 +119,8 @@ export class Sessions {
    */
   oldestTooMany(account: AccountId, token: TokenId | null = null): Session | null {
     const most = token === null ? this.bounds.sessionsPerAccount : limits.sessionsPerToken;
-    const all = this.#byAccount.get(account);
-    if (all === undefined || all.size <= most) return null;
-    const own = [...all].filter((one) => one.parent === null && one.token === token);
+    if (this.#byAccount.count(account) <= most) return null;
+    const own = this.#byAccount.of(account).filter((one) => one.parent === null && one.token === token);
     return own.length > most ? leastRecentlyUsed(own) : null;
   }
 
@@ -186,9 +189,14 @@ export class Sessions {
     return gone ?? nobody;
   }
 
+  /** Call it between entries. */
+  packSome(clusterMs: number): void {
+    this.#packer.packSome(clusterMs);
+  }
+
   restore(all: readonly SessionData[]): void {
     const inOrderOfUse = [...all].sort((a, b) => a.usedIndex - b.usedIndex || (a.id < b.id ? -1 : 1));
-    const restored = inOrderOfUse.map((data) => new Session(data));
+    const restored = inOrderOfUse.map((data) => new Session(data, this.#packer));
     for (const session of restored) this.#insert(session);
     restored.sort((a, b) => a.boundIndex - b.boundIndex || (a.id < b.id ? -1 : 1));
     for (const session of restored) {
@@ -205,6 +213,7 @@ export class Sessions {
     this.#byBoundIndex.clear();
     this.#byAccount.clear();
     this.#derived.clear();
+    this.#packer.clear();
     for (const order of [this.#ended, this.#anonymous, this.#loggedIn, this.#byLogin]) order.clear();
   }
 
@@ -257,33 +266,21 @@ export class Sessions {
 
   /** Sorted, so that a restored node uses the same order. */
   #derivedFrom(session: Session): readonly Session[] {
-    return [...(this.#derived.get(session.id) ?? nobody)].sort((a, b) => (a.id < b.id ? -1 : 1));
+    return this.#derived.of(session.id).sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
   #index(session: Session): void {
-    if (session.account !== null) addTo(this.#byAccount, session.account, session);
-    if (session.parent !== null) addTo(this.#derived, session.parent, session);
+    if (session.account !== null) this.#byAccount.add(session.account, session);
+    if (session.parent !== null) this.#derived.add(session.parent, session);
   }
 
   #forget(session: Session): void {
-    if (session.account !== null) removeFrom(this.#byAccount, session.account, session);
-    if (session.parent !== null) removeFrom(this.#derived, session.parent, session);
+    if (session.account !== null) this.#byAccount.remove(session.account, session);
+    if (session.parent !== null) this.#derived.remove(session.parent, session);
   }
 }
 
 const nobody: readonly Session[] = [];
-
-function addTo<Key>(index: Map<Key, Set<Session>>, key: Key, session: Session): void {
-  const own = index.get(key);
-  if (own === undefined) index.set(key, new Set([session]));
-  else own.add(session);
-}
-
-function removeFrom<Key>(index: Map<Key, Set<Session>>, key: Key, session: Session): void {
-  const own = index.get(key);
-  own?.delete(session);
-  if (own?.size === 0) index.delete(key);
-}
 
 function leastRecentlyUsed(sessions: readonly Session[]): Session | null {
   return sessions.reduce<Session | null>(
