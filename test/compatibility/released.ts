@@ -16,7 +16,14 @@ export interface Released {
 }
 
 /** The commit of each released data format. */
-export const releases = { 2: '2c923fe', 3: '3ba1ba9', 4: '5804d6b', 5: '19c6398', 6: '25f7536' } as const;
+export const releases = {
+  2: '2c923fe',
+  3: '3ba1ba9',
+  4: '5804d6b',
+  5: '19c6398',
+  6: '25f7536',
+  7: '30cb34a',
+} as const;
 
 /** Leaves out the keys of the harness that released versions refuse. */
 export const releasedConfig = { previews: undefined };
