@@ -78,8 +78,10 @@ export const limits = {
   historyDefaultMessages: 100,
   /** Unanswered requests of one session. */
   inFlightPerSession: 1_024,
-  /** In the replicated state. Beyond it, the least recently used sessions are removed. */
+  /** Logged-in sessions in the replicated state. Beyond it, the least recently used ones are removed. */
   sessions: 100_000,
+  /** Room beyond that for sessions that have ended or have no login: they must answer retries. */
+  spareSessions: 10_000,
   /** Login sessions of one account, and sessions derived from each of them. */
   sessionsPerAccount: 256,
   derivedSessions: 32,

@@ -103,7 +103,7 @@ export class ChatMachine implements ChatView {
     for (const { id, account } of this.#tables.tokens.expired(entry.clusterMs)) {
       endToken(new EntryContext(entry, this.#tables, null, null, events), account, id);
     }
-    for (const session of this.#tables.sessions.expire(entry.clusterMs)) {
+    for (const session of this.#tables.sessions.expire(entry)) {
       events.push({ kind: 'session-ended', session: session.id });
     }
     this.#tables.files.expire(entry.clusterMs);

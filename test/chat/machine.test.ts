@@ -11,6 +11,7 @@ const minute = 60_000;
 /** Small limits, so that a few dozen entries trigger every kind of expiry. */
 const smallLimits = {
   sessions: 4,
+  spareSessions: 2,
   sessionIdleMs: 30 * minute,
   anonymousSessionIdleMs: 5 * minute,
   inFlightPerSession: 6,

@@ -17,6 +17,7 @@ import { UseOrder } from './use-order.ts';
 /** All nodes of a cluster must have the same bounds, since answers depend on them. Tests lower them. */
 export interface SessionBounds {
   readonly sessions: number;
+  readonly spareSessions: number;
   readonly sessionIdleMs: number;
   readonly sessionAbsoluteMs: number;
   readonly anonymousSessionIdleMs: number;
@@ -28,6 +29,7 @@ export interface SessionBounds {
 
 export const defaultSessionBounds: SessionBounds = {
   sessions: limits.sessions,
+  spareSessions: limits.spareSessions,
   sessionIdleMs: limits.sessionIdleMs,
   sessionAbsoluteMs: limits.sessionAbsoluteMs,
   anonymousSessionIdleMs: limits.anonymousSessionIdleMs,
@@ -178,10 +180,10 @@ export class Sessions {
   }
 
   /** Removes sessions that have expired or are too many. Returns those that had not ended. */
-  expire(clusterMs: number): readonly Session[] {
+  expire(entry: EntryMetadata): readonly Session[] {
     let gone: readonly Session[] | null = null;
     for (let budget = expiriesPerEntry; budget > 0; budget--) {
-      const session = this.#nextToGo(clusterMs);
+      const session = this.#nextToGo(entry);
       if (session === null) break;
       const alive = this.#remove(session);
       if (alive.length > 0) gone = [...(gone ?? nobody), ...alive];
@@ -217,19 +219,20 @@ export class Sessions {
     for (const order of [this.#ended, this.#anonymous, this.#loggedIn, this.#byLogin]) order.clear();
   }
 
-  #nextToGo(clusterMs: number): Session | null {
+  #nextToGo({ clusterMs, format }: EntryMetadata): Session | null {
+    const { sessions, spareSessions } = this.bounds;
+    const isFull = this.#byId.size > sessions + (format < 8 ? 0 : spareSessions);
     const due =
-      this.#dueFront(this.#ended, clusterMs) ??
-      this.#dueFront(this.#anonymous, clusterMs) ??
-      this.#dueFront(this.#loggedIn, clusterMs);
+      this.#dueFront(this.#ended, clusterMs, isFull) ??
+      this.#dueFront(this.#anonymous, clusterMs, isFull) ??
+      this.#dueFront(this.#loggedIn, clusterMs, this.#loggedIn.size > sessions);
     if (due !== null) return due;
     const oldest = this.#byLogin.front;
     return oldest !== null && this.#isTooOld(oldest, clusterMs) ? oldest : null;
   }
 
-  #dueFront({ front }: UseOrder, clusterMs: number): Session | null {
-    const tooMany = this.#byId.size > this.bounds.sessions;
-    return front !== null && (tooMany || this.isDue(front, clusterMs)) ? front : null;
+  #dueFront({ front }: UseOrder, clusterMs: number, areTooMany: boolean): Session | null {
+    return front !== null && (areTooMany || this.isDue(front, clusterMs)) ? front : null;
   }
 
   #isTooOld(session: Session, clusterMs: number): boolean {

@@ -4,6 +4,11 @@ import type { Session } from './session.ts';
 export class UseOrder {
   #front: Session | null = null;
   #back: Session | null = null;
+  #size = 0;
+
+  get size(): number {
+    return this.#size;
+  }
 
   get front(): Session | null {
     return this.#front;
@@ -22,6 +27,7 @@ export class UseOrder {
     else earlier.later = session;
     if (later === null) this.#back = session;
     else later.earlier = session;
+    this.#size++;
   }
 
   remove(session: Session): void {
@@ -31,10 +37,12 @@ export class UseOrder {
     else session.later.earlier = session.earlier;
     session.earlier = null;
     session.later = null;
+    this.#size--;
   }
 
   clear(): void {
     this.#front = null;
     this.#back = null;
+    this.#size = 0;
   }
 }

@@ -200,10 +200,37 @@ t.test('expiry: an expired session is rejected even before it is removed', async
   t.equal(said(world.numbered(59, 1, login(1))), 'logged-in', 'the id can be used again');
 });
 
+t.test('expiry: at the limit of logins, a registration and a logout still answer retries', async (t) => {
+  const world = loggedIn({ sessions: 2, spareSessions: 2 });
+  const next = () => world.raw({ kind: 'logout' }).events;
+  world.numbered(2, 1, login(1));
+  world.numbered(2, 2, { kind: 'logout' });
+  world.numbered(3, 1, login(1));
+  const registered = world.numbered(4, 1, register('bob')).result;
+  t.same(next(), []);
+  t.same(world.numbered(4, 1, register('bob')).result, registered);
+  t.equal(said(world.numbered(2, 2, { kind: 'logout' })), 'logged-out');
+
+  await world.reload();
+  world.numbered(5, 1, register('?'));
+  t.same(next(), []);
+  t.equal(said(world.numbered(2, 2, { kind: 'logout' })), 'SESSION_EXPIRED', 'the ended one made room');
+  world.numbered(6, 1, register('?'));
+  t.same(
+    next(),
+    [{ kind: 'session-ended', session: sessionId(4) }],
+    'sessions without a login log nobody out',
+  );
+  world.numbered(6, 2, login(1));
+  t.same(next(), [{ kind: 'session-ended', session: sessionId(1) }], 'a login replaces the oldest one');
+  t.same(next(), []);
+});
+
 t.test(
-  'expiry: over the limit, ended sessions go first, then anonymous ones, then the least recently used',
+  'expiry: in format 7, ended sessions go first, then anonymous ones, then the least recently used',
   async (t) => {
     const world = loggedIn({ sessions: 4 });
+    world.format = 7;
     const alive = () =>
       [1, 2, 3, 4, 5, 6, 7, 8].filter((n) => world.machine.session(sessionId(n)) !== undefined);
     world.numbered(2, 1, login(1));
