@@ -191,7 +191,7 @@ export class ChatMachine implements ChatView {
   }
 
   lastSeenMs(account: AccountId): number | null {
-    return this.#tables.lastSeen.get(account)?.seenMs ?? null;
+    return this.#tables.lastSeen.get(String(account))?.seenMs ?? null;
   }
 
   resetByHash(codeHash: string): PasswordReset | undefined {

@@ -71,7 +71,6 @@ const kinds = {
   pushCursors: pushCursorRow,
   lastLogins: lastLoginRow,
   disabled: disabledRow,
-  lastSeen: lastSeenRow,
   identities: identityRow,
   importTickets: importTicketRow,
   profiles: profileRow,
@@ -82,6 +81,7 @@ const kinds = {
 const packedKinds = {
   accounts: accountRow,
   resets: resetRow,
+  lastSeen: lastSeenRow,
   conversations: { prefix: rowPrefix.conversation, decode: storedConversation },
   fileReferences: fileReferenceRow,
   amendmentHeads: amendmentHeadRow,

@@ -29,6 +29,7 @@ import {
   tombstoneRow,
 } from './rows/account-rows.ts';
 import type { ChangeSet } from './rows/changes.ts';
+import { PackedTable } from './rows/packed-table.ts';
 import { Table } from './rows/table.ts';
 import { type KeyedAnswerBounds, KeyedAnswers } from './sessions/keyed-answers.ts';
 import { defaultSessionBounds, type SessionBounds, Sessions } from './sessions/sessions.ts';
@@ -53,7 +54,7 @@ export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
     administrators: new Table(changes, administratorRow),
     disabled: new Table(changes, disabledRow),
     resets: new Resets(changes),
-    lastSeen: new Table(changes, lastSeenRow),
+    lastSeen: new PackedTable(changes, lastSeenRow),
     identities: new Table(changes, identityRow),
     actions: new ActionLog(changes),
     keyedAnswers: new KeyedAnswers(changes, bounds),

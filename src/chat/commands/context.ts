@@ -21,10 +21,11 @@ import type {
   administratorRow,
   disabledRow,
   identityRow,
+  LastSeen,
   lastLoginRow,
-  lastSeenRow,
   tombstoneRow,
 } from '../rows/account-rows.ts';
+import type { PackedTable } from '../rows/packed-table.ts';
 import type { RowType, Table } from '../rows/table.ts';
 import type { KeyedAnswers } from '../sessions/keyed-answers.ts';
 import type { Session } from '../sessions/session.ts';
@@ -51,7 +52,7 @@ export interface Tables {
   readonly administrators: TableOf<typeof administratorRow>;
   readonly disabled: TableOf<typeof disabledRow>;
   readonly resets: Resets;
-  readonly lastSeen: TableOf<typeof lastSeenRow>;
+  readonly lastSeen: PackedTable<LastSeen>;
   readonly identities: TableOf<typeof identityRow>;
   readonly actions: ActionLog;
   readonly keyedAnswers: KeyedAnswers;

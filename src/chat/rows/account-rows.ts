@@ -102,9 +102,10 @@ export interface LastSeen extends OfAccount {
   readonly seenMs: number;
 }
 
-export const lastSeenRow: RowType<AccountId, LastSeen> = rowType({
+export const lastSeenRow: RowType<string, LastSeen> = rowType({
   prefix: rowPrefix.lastSeen,
-  ...byAccount,
+  idOf: ({ account }: OfAccount) => String(account),
+  parseId: byAccount.parseId,
   fields: { seenMs: integer },
 });
 

@@ -58,7 +58,7 @@ export function removeAccount(context: Context): void {
   tables.administrators.delete(actor.id);
   tables.disabled.delete(actor.id);
   tables.resets.delete(actor.id);
-  tables.lastSeen.delete(actor.id);
+  tables.lastSeen.delete(String(actor.id));
   if (actor.kind === 'member') {
     for (const { identity, account } of tables.identities.values()) {
       if (account === actor.id) tables.identities.delete(identity);

@@ -11,7 +11,7 @@ export const noteSeen = command({
   fields: { accounts: list(record({ account: integer, seenMs: integer })) },
   apply({ tables }, { accounts }) {
     for (const seen of accounts) {
-      const isNewer = seen.seenMs > (tables.lastSeen.get(seen.account)?.seenMs ?? 0);
+      const isNewer = seen.seenMs > (tables.lastSeen.get(String(seen.account))?.seenMs ?? 0);
       if (isNewer && tables.accounts.byId(seen.account) !== undefined) tables.lastSeen.put(seen);
     }
     return accept({ kind: 'noted' });
