@@ -38,7 +38,7 @@ const hashBytes = 48;
 
 export interface PopulationSize {
   readonly accounts: number;
-  /** Accounts that are logged in. */
+  /** Accounts that are logged in, and have been online. */
   readonly sessions: number;
   readonly messages: number;
   readonly messageBytes: number;
@@ -155,6 +155,8 @@ function* accountProposals(
       actor: null,
       command: { kind: 'login', account, credential },
     };
+    const seen = { account, seenMs: Date.now() };
+    yield { numbering: null, actor: null, command: { kind: 'note-seen', accounts: [seen] } };
   }
 }
 
