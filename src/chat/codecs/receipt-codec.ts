@@ -1,5 +1,5 @@
 /** Encodes stored answers. Rejections are stored too: a retry gets the first answer. */
-import type { Receipt, RejectionCode, Result } from '../vocabulary/types.ts';
+import type { Receipt, Result } from '../vocabulary/types.ts';
 import { type ByteReader, type ByteWriter, MalformedBytes } from './bytes.ts';
 import {
   type Field,
@@ -75,7 +75,7 @@ const byKind = new Map(codecs.map((codec) => [codec.kind, codec]));
 const byTag = new Map(codecs.map((codec) => [codec.tag, codec]));
 
 /** A code's position plus `firstRejection` is its number in a row: append new codes. */
-const rejections: readonly RejectionCode[] = [
+const rejections = [
   'BAD_REQUEST',
   'BAD_NAME',
   'TOO_LONG',
@@ -117,7 +117,7 @@ const rejections: readonly RejectionCode[] = [
   'ACCOUNT_DISABLED',
   'CODE_INVALID',
   'BAD_PICTURE',
-];
+] as const;
 const firstRejection = 128;
 
 export function writeResult(writer: ByteWriter, result: Result): void {
