@@ -38,9 +38,8 @@ const fanOutLevels = [1, 16];
 const floodLevels = [1, 64, 1_024];
 const warmUpMs = 1_000;
 
-const { numbers, json, mode, picture, text, conversations, crowd, crowdConfig } = readCommandLine(
-  program,
-  (args) => ({
+const { numbers, json, mode, picture, text, conversations, hasProfiles, crowd, crowdConfig } =
+  readCommandLine(program, (args) => ({
     mode: modeOf(args),
     picture: args.text('picture'),
     text:
@@ -48,6 +47,7 @@ const { numbers, json, mode, picture, text, conversations, crowd, crowdConfig } 
         ? ('one letter' as const)
         : ('words' as const),
     conversations: conversationsOf(args),
+    hasProfiles: args.has('profiles'),
     crowd: { browsers: args.has('browsers'), signal: signalOf(args) },
     crowdConfig: args.has('production') ? { profile: 'production' } : {},
     numbers: {
@@ -72,8 +72,7 @@ const { numbers, json, mode, picture, text, conversations, crowd, crowdConfig } 
       bytes: args.integer('bytes', 1, 8_000) ?? 200,
     },
     json: args.has('json'),
-  }),
-);
+  }));
 
 const readers = numbers['fan-out'];
 
@@ -107,7 +106,7 @@ function modeOf(args: Arguments): () => Promise<number> {
   if (isGiven('bare') && !isGiven('fan-out')) throw new CodedError('USAGE', '--bare needs --fan-out');
   if (isGiven('groups') && !isGiven('growth') && !isGiven('people'))
     throw new CodedError('USAGE', '--groups needs --growth or --people');
-  const ofGrowth = isGiven('growth') ? undefined : ['files', 'sessions'].find(isGiven);
+  const ofGrowth = isGiven('growth') ? undefined : ['files', 'sessions', 'profiles'].find(isGiven);
   if (ofGrowth !== undefined) throw new CodedError('USAGE', `--${ofGrowth} needs --growth`);
   const ofCrowd = isGiven('people')
     ? undefined
@@ -235,7 +234,7 @@ async function lightPeopleOnly(): Promise<number> {
 
 async function growthOnly(): Promise<number> {
   const { growth: messages, files, sessions, groups: groupsEach } = numbers;
-  const size = { messages, files, groupsEach, sessions: sessions === 0 ? null : sessions };
+  const size = { messages, files, groupsEach, hasProfiles, sessions: sessions === 0 ? null : sessions };
   const figures = await onCluster((grown) =>
     onCluster((empty) => measureGrowth({ grown, empty }, size, load, planOf([256]))),
   );

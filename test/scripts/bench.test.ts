@@ -86,6 +86,7 @@ t.test('bench: a populated cluster has its people, messages and files, and takes
     files: 3,
     messageBytes: 20,
     groupsEach: 2,
+    hasProfiles: true,
   });
   t.equal(people.length, 1);
   for (const { session, group } of people) {
@@ -98,8 +99,10 @@ t.test('bench: a populated cluster has its people, messages and files, and takes
     t.equal(Buffer.concat(pieces).toString(), 'file 2');
     await client.close();
   }
-  const [headAndEnd, accounts, groups, members] = [2, 50, 2, 100];
-  t.match(await measureExport(cluster, 1), { exportLines: headAndEnd + accounts + groups + members + 5_001 });
+  const [headAndEnd, accounts, profiles, groups, members] = [2, 50, 50, 2, 100];
+  t.match(await measureExport(cluster, 1), {
+    exportLines: headAndEnd + accounts + profiles + groups + members + 5_001,
+  });
   for (const person of people)
     t.match(await measurePauses(cluster, person), {
       pauseByListsMs: Number,

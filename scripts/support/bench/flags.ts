@@ -39,6 +39,10 @@ export const program: Program = {
     { name: 'growth', value: 'M', help: 'instead: a cluster that holds M messages, beside an empty one' },
     { name: 'files', value: 'F', help: 'with --growth: it also holds F small files (default 0)' },
     { name: 'sessions', value: 'S', help: 'with --growth: S accounts are logged in (default: a tenth)' },
+    {
+      name: 'profiles',
+      help: 'with --growth: accounts have display name, address and status, and sign in by a provider',
+    },
     { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
     { name: 'flood', value: 'P', help: 'instead: longest delays while a bot floods a group of P people' },
     { name: 'push', value: 'P', help: 'instead: Web Push to P people, also through kills of the leader' },

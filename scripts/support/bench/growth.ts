@@ -24,13 +24,14 @@ interface GrowthSize {
   readonly messages: number;
   readonly files: number;
   readonly groupsEach: number;
+  readonly hasProfiles: boolean;
   /** At most one for each account. Null: the default share. */
   readonly sessions: number | null;
 }
 
 export async function measureGrowth(
   { grown, empty }: Readonly<Record<'grown' | 'empty', RealCluster>>,
-  { messages, files, groupsEach, sessions: wantedSessions }: GrowthSize,
+  { messages, files, groupsEach, hasProfiles, sessions: wantedSessions }: GrowthSize,
   load: LoadSettings,
   plan: BenchPlan,
 ) {
@@ -42,6 +43,8 @@ export async function measureGrowth(
     messages,
     files,
     groupsEach,
+    hasDisplayNames: hasProfiles,
+    hasProfiles,
     messageBytes: load.valueBytes,
   });
   // At the limit of sessions, those of the load replace the oldest.
@@ -62,6 +65,7 @@ export async function measureGrowth(
     files,
     accounts,
     groupsEach,
+    hasProfiles,
     sessions,
     stateMib,
     settleSeconds,

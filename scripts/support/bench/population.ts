@@ -49,6 +49,8 @@ export interface PopulationSize {
   /** Direct conversations of each account, with one message each; an even number, default 0. */
   readonly directsEach?: number;
   readonly hasDisplayNames?: boolean;
+  /** Each account has an e-mail address and a status, and logins are through an identity provider. */
+  readonly hasProfiles?: boolean;
   /** What each person does after all that. */
   readonly lastCommandOf?: (person: Person) => Command;
 }
@@ -132,19 +134,24 @@ async function applyAll(
 
 function* accountProposals(
   machine: ChatMachine,
-  { accounts, groupsEach = 1, hasDisplayNames = false }: PopulationSize,
+  { accounts, groupsEach = 1, hasDisplayNames = false, hasProfiles = false }: PopulationSize,
   people: readonly Person[],
 ): Iterable<Proposal> {
   for (let at = 0; at < accounts; at++) {
     const passwordHash = systemSecrets.hex(hashBytes);
-    const names = { name: nameOf(at), ...(hasDisplayNames && { displayName: `Zoë Number ${at}` }) };
+    const names = {
+      name: nameOf(at),
+      ...(hasDisplayNames && { displayName: `Zoë Number ${at}` }),
+      ...(hasProfiles && { email: `zoe.number${at}@example.org` }),
+    };
     yield { numbering: null, actor: null, command: { kind: 'register', ...names, passwordHash } };
-    const { id: account, credential } = accountOf(machine, at);
+    const { id: account, credential, uuid } = accountOf(machine, at);
+    const by = { numbering: null, actor: { account, session: null } };
+    if (hasProfiles) yield { ...by, command: { kind: 'set-status', text: `In room ${at}`, emoji: '📅' } };
     for (let number = 0; number < groupsEach; number++) {
       const name = number === 0 ? groupOf(at) : otherGroupOf(at, number, accounts);
       yield {
-        numbering: null,
-        actor: { account, session: null },
+        ...by,
         command: { kind: 'join-group', name, seen: null, create: true, passwordHash: null },
       };
     }
@@ -153,7 +160,9 @@ function* accountProposals(
     yield {
       numbering: numberingOf(session, 1),
       actor: null,
-      command: { kind: 'login', account, credential },
+      command: hasProfiles
+        ? { kind: 'enter-identity', identity: newIdentity(), ...names, uuid, mayRegister: false }
+        : { kind: 'login', account, credential },
     };
     const seen = { account, seenMs: Date.now() };
     yield { numbering: null, actor: null, command: { kind: 'note-seen', accounts: [seen] } };
@@ -237,6 +246,10 @@ function accountOf(machine: ChatMachine, person: number) {
   const account = machine.accountByName(nameOf(person));
   assert(account !== undefined, 'the person is registered');
   return account;
+}
+
+function newIdentity(): string {
+  return `https://login.example.org/realms/company ${systemSecrets.hex(18)}`;
 }
 
 function nameOf(person: number): string {
