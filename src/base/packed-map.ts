@@ -5,6 +5,7 @@ import {
   fieldBytes,
   fieldEnd,
   fieldStart,
+  isField,
   keyAt,
   keyBytes,
   mostShared,
@@ -105,6 +106,19 @@ export class PackedMap {
         yield [textOf(key), valueAt(page.bytes, at)];
       }
     }
+  }
+
+  /** The keys of the entries with that value. Reads all entries, but much faster than `entries`. */
+  keysWith(value: Uint8Array): readonly string[] {
+    const keys: string[] = [];
+    for (const { bytes, used } of this.#pages) {
+      for (let at = 0; at < used; ) {
+        const field = valueField(bytes, at);
+        if (isField(bytes, field, value)) keys.push(textOf(wholeKeyAt(bytes, at)));
+        at = fieldEnd(bytes, field);
+      }
+    }
+    return keys;
   }
 
   /** Total length of the values whose keys are from `from` up to, but without, `below`. */

@@ -82,6 +82,13 @@ export function fieldEnd(bytes: Uint8Array, at: number): number {
   return length < longLength ? at + 1 + length : at + 5 + new DataView(bytes.buffer).getUint32(at + 1);
 }
 
+export function isField(bytes: Uint8Array, at: number, content: Uint8Array): boolean {
+  const start = fieldStart(bytes, at);
+  if (fieldEnd(bytes, at) - start !== content.length) return false;
+  for (let i = 0; i < content.length; i++) if (bytes[start + i] !== content[i]) return false;
+  return true;
+}
+
 export function sharedAt(bytes: Uint8Array, at: number): number {
   return bytes[at] ?? 0;
 }

@@ -154,7 +154,7 @@ export class ChatMachine implements ChatView {
   }
 
   formerAccounts(): Iterable<Tombstone> {
-    return this.#tables.tombstones.values();
+    return this.#tables.tombstones.copy().values();
   }
 
   attempt(key: AttemptKey): AttemptView | undefined {
@@ -182,8 +182,7 @@ export class ChatMachine implements ChatView {
   }
 
   hasIdentity(account: AccountId): boolean {
-    for (const linked of this.#tables.identities.values()) if (linked.account === account) return true;
-    return false;
+    return this.#tables.identities.hasAny(account);
   }
 
   isDisabled(account: AccountId): boolean {

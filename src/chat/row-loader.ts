@@ -2,6 +2,7 @@
 import { CodedError } from '../base/errors.ts';
 import { PackedMap } from '../base/packed-map.ts';
 import { AccountKeys } from './accounts/accounts.ts';
+import { IdentityKeys } from './accounts/identities.ts';
 import { devicesRow, profileRow } from './accounts/profiles.ts';
 import { pushCursorRow, pushSubscriptionRow } from './accounts/push-subscriptions.ts';
 import { ResetKeys } from './accounts/resets.ts';
@@ -62,7 +63,6 @@ const kinds = {
   invitations: invitationRow,
   administratorInvitations: administratorInvitationRow,
   keyedAnswers: keyedAnswerRow,
-  tombstones: tombstoneRow,
   tokens: tokenRow,
   administrators: administratorRow,
   actions: actionRow,
@@ -71,10 +71,7 @@ const kinds = {
   pushCursors: pushCursorRow,
   lastLogins: lastLoginRow,
   disabled: disabledRow,
-  identities: identityRow,
   importTickets: importTicketRow,
-  profiles: profileRow,
-  devices: devicesRow,
 };
 
 /** These stay encoded. */
@@ -82,6 +79,10 @@ const packedKinds = {
   accounts: accountRow,
   resets: resetRow,
   lastSeen: lastSeenRow,
+  tombstones: tombstoneRow,
+  identities: identityRow,
+  profiles: profileRow,
+  devices: devicesRow,
   conversations: { prefix: rowPrefix.conversation, decode: storedConversation },
   fileReferences: fileReferenceRow,
   amendmentHeads: amendmentHeadRow,
@@ -100,6 +101,7 @@ export type DecodedRows = {
     readonly members: StoredMembers;
     readonly accountKeys: AccountKeys;
     readonly resetKeys: ResetKeys;
+    readonly identityKeys: IdentityKeys;
     readonly conversationKeys: ConversationKeys;
     readonly threadKeys: ThreadKeys;
     readonly fileIndex: FileIndex;
@@ -124,6 +126,7 @@ export class RowLoader {
   readonly #keys = {
     accountKeys: new AccountKeys(),
     resetKeys: new ResetKeys(),
+    identityKeys: new IdentityKeys(),
     conversationKeys: new ConversationKeys(),
     threadKeys: new ThreadKeys(),
     fileIndex: new FileIndex(),
@@ -138,6 +141,7 @@ export class RowLoader {
     const keys: Readonly<Record<string, Keys>> = {
       [rowPrefix.account]: this.#keys.accountKeys,
       [rowPrefix.reset]: this.#keys.resetKeys,
+      [rowPrefix.identity]: this.#keys.identityKeys,
       [rowPrefix.conversation]: this.#keys.conversationKeys,
       [rowPrefix.thread]: this.#keys.threadKeys,
       [rowPrefix.file]: this.#keys.fileIndex,

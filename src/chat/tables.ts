@@ -1,6 +1,7 @@
 import { Accounts } from './accounts/accounts.ts';
 import { ActionLog } from './accounts/action-log.ts';
 import { Attempts } from './accounts/attempts.ts';
+import { Identities } from './accounts/identities.ts';
 import { Invitations } from './accounts/invitations.ts';
 import { Leases } from './accounts/leases.ts';
 import { Profiles } from './accounts/profiles.ts';
@@ -23,7 +24,6 @@ import type { DecodedRows } from './row-loader.ts';
 import {
   administratorRow,
   disabledRow,
-  identityRow,
   lastLoginRow,
   lastSeenRow,
   tombstoneRow,
@@ -49,13 +49,13 @@ export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
     lastLogins: new Table(changes, lastLoginRow),
     attempts: new Attempts(changes),
     invitations: new Invitations(changes),
-    tombstones: new Table(changes, tombstoneRow),
+    tombstones: new PackedTable(changes, tombstoneRow),
     tokens: new Tokens(changes),
     administrators: new Table(changes, administratorRow),
     disabled: new Table(changes, disabledRow),
     resets: new Resets(changes),
     lastSeen: new PackedTable(changes, lastSeenRow),
-    identities: new Table(changes, identityRow),
+    identities: new Identities(changes),
     actions: new ActionLog(changes),
     keyedAnswers: new KeyedAnswers(changes, bounds),
     amendments: new Amendments(changes),
@@ -94,7 +94,7 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   tables.disabled.restore(rows.disabled);
   tables.resets.restore(rows.resets, rows.resetKeys);
   tables.lastSeen.restore(rows.lastSeen);
-  tables.identities.restore(rows.identities);
+  tables.identities.restore(rows.identities, rows.identityKeys);
   tables.actions.restore(rows.actions);
   tables.keyedAnswers.restore(rows.keyedAnswers);
   tables.amendments.restore(rows.amendmentHeads, rows.amendedMessages);

@@ -55,6 +55,9 @@ t.test('packed map: behaves as a sorted Map, with keys and values of all sizes',
       const between = all.filter(([one]) => inOrder(one, from) >= 0 && inOrder(one, below) < 0);
       if (map.valueBytes(from, below) !== between.reduce((sum, [, value]) => sum + value.length, 0))
         wrong.push(`bytes ${step}`);
+      const sought = model.get(key) ?? new Uint8Array(0);
+      const having = all.filter(([, value]) => isDeepStrictEqual(value, sought)).map(([one]) => one);
+      if (!isDeepStrictEqual(map.keysWith(sought), having)) wrong.push(`keys ${step}`);
     }
     t.strictSame(wrong, [], `seed ${seed}`);
     const copy = map.copy();

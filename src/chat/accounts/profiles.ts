@@ -1,9 +1,11 @@
 /** Status, picture and device cursors of accounts. Pictures are in the store only, so that memory does not grow with them. */
 import { limits } from '../../base/limits.ts';
+import type { PackedMap } from '../../base/packed-map.ts';
 import { integer, list, record, text } from '../codecs/fields.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
+import { PackedTable } from '../rows/packed-table.ts';
 import { rowPrefix } from '../rows/row-codec.ts';
-import { type RowType, rowType, Table } from '../rows/table.ts';
+import { type RowType, rowType } from '../rows/table.ts';
 import type { ProfileData, ProfilesView } from '../vocabulary/profile-types.ts';
 import type { AccountId } from '../vocabulary/types.ts';
 
@@ -14,17 +16,17 @@ interface Devices {
 }
 
 const byAccount = {
-  idOf: ({ account }: { readonly account: AccountId }) => account,
+  idOf: ({ account }: { readonly account: AccountId }) => String(account),
   parseId: (id: string) => ({ account: Number(id) }),
 };
 
-export const profileRow: RowType<AccountId, ProfileData> = rowType({
+export const profileRow: RowType<string, ProfileData> = rowType({
   prefix: rowPrefix.profile,
   ...byAccount,
   fields: { statusText: text, statusEmoji: text, quietUntilMs: integer, picture: integer },
 });
 
-export const devicesRow: RowType<AccountId, Devices> = rowType({
+export const devicesRow: RowType<string, Devices> = rowType({
   prefix: rowPrefix.devices,
   ...byAccount,
   fields: { cursors: list(record({ device: text, index: integer })) },
@@ -41,24 +43,24 @@ export function isPictureStream(stream: string): boolean {
 
 export class Profiles implements ProfilesView {
   readonly #changes: ChangeSet;
-  readonly #profiles: Table<AccountId, ProfileData>;
-  readonly #devices: Table<AccountId, Devices>;
+  readonly #profiles: PackedTable<ProfileData>;
+  readonly #devices: PackedTable<Devices>;
 
   constructor(changes: ChangeSet) {
     this.#changes = changes;
-    this.#profiles = new Table(changes, profileRow);
-    this.#devices = new Table(changes, devicesRow);
+    this.#profiles = new PackedTable(changes, profileRow);
+    this.#devices = new PackedTable(changes, devicesRow);
   }
 
   of(account: AccountId): ProfileData {
-    return (
-      this.#profiles.get(account) ?? { account, statusText: '', statusEmoji: '', quietUntilMs: 0, picture: 0 }
-    );
+    const stored = this.#profiles.get(String(account));
+    return stored ?? { account, statusText: '', statusEmoji: '', quietUntilMs: 0, picture: 0 };
   }
 
   /** Later changes do not affect it. */
   frozen(): (account: AccountId) => ProfileData | undefined {
-    return this.#profiles.frozen();
+    const copy = this.#profiles.copy();
+    return (account) => copy.get(String(account));
   }
 
   setStatus(account: AccountId, status: Omit<ProfileData, 'account' | 'picture'>): void {
@@ -73,23 +75,23 @@ export class Profiles implements ProfilesView {
   }
 
   deviceCursor(account: AccountId, device: string): number | undefined {
-    return this.#devices.get(account)?.cursors.find((cursor) => cursor.device === device)?.index;
+    return this.#cursorsOf(account).find((cursor) => cursor.device === device)?.index;
   }
 
   /** A cursor never decreases. */
   advanceDevice(account: AccountId, device: string, index: number): void {
     if (index <= (this.deviceCursor(account, device) ?? -1)) return;
-    const others = this.#devices.get(account)?.cursors.filter((cursor) => cursor.device !== device) ?? [];
+    const others = this.#cursorsOf(account).filter((cursor) => cursor.device !== device);
     this.#devices.put({ account, cursors: [...others, { device, index }].slice(-limits.devicesPerAccount) });
   }
 
   remove(account: AccountId): void {
     this.#dropPicture(account);
-    this.#profiles.delete(account);
-    this.#devices.delete(account);
+    this.#profiles.delete(String(account));
+    this.#devices.delete(String(account));
   }
 
-  restore(profiles: readonly ProfileData[], devices: readonly Devices[]): void {
+  restore(profiles: PackedMap, devices: PackedMap): void {
     this.#profiles.restore(profiles);
     this.#devices.restore(devices);
   }
@@ -102,6 +104,10 @@ export class Profiles implements ProfilesView {
   clear(): void {
     this.#profiles.clear();
     this.#devices.clear();
+  }
+
+  #cursorsOf(account: AccountId): Devices['cursors'] {
+    return this.#devices.get(String(account))?.cursors ?? [];
   }
 
   #dropPicture(account: AccountId): void {

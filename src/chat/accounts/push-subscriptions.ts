@@ -94,7 +94,9 @@ export class PushSubscriptions implements PushView {
   }
 
   #index(subscription: PushSubscription): void {
-    const own = [...this.of(subscription.account), subscription].sort((a, b) => a.index - b.index);
+    // A spread would reserve room for 17.
+    const own = this.of(subscription.account).concat(subscription);
+    own.sort((a, b) => a.index - b.index);
     this.#byAccount.set(subscription.account, own);
   }
 

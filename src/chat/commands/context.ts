@@ -1,6 +1,7 @@
 import type { Accounts } from '../accounts/accounts.ts';
 import type { ActionLog } from '../accounts/action-log.ts';
 import type { Attempts } from '../accounts/attempts.ts';
+import type { Identities } from '../accounts/identities.ts';
 import type { Invitations } from '../accounts/invitations.ts';
 import type { Leases } from '../accounts/leases.ts';
 import type { Profiles } from '../accounts/profiles.ts';
@@ -20,10 +21,9 @@ import type { Threads } from '../conversations/threads.ts';
 import type {
   administratorRow,
   disabledRow,
-  identityRow,
   LastSeen,
   lastLoginRow,
-  tombstoneRow,
+  Tombstone,
 } from '../rows/account-rows.ts';
 import type { PackedTable } from '../rows/packed-table.ts';
 import type { RowType, Table } from '../rows/table.ts';
@@ -47,13 +47,13 @@ export interface Tables {
   readonly lastLogins: TableOf<typeof lastLoginRow>;
   readonly attempts: Attempts;
   readonly invitations: Invitations;
-  readonly tombstones: TableOf<typeof tombstoneRow>;
+  readonly tombstones: PackedTable<Tombstone>;
   readonly tokens: Tokens;
   readonly administrators: TableOf<typeof administratorRow>;
   readonly disabled: TableOf<typeof disabledRow>;
   readonly resets: Resets;
   readonly lastSeen: PackedTable<LastSeen>;
-  readonly identities: TableOf<typeof identityRow>;
+  readonly identities: Identities;
   readonly actions: ActionLog;
   readonly keyedAnswers: KeyedAnswers;
   readonly amendments: Amendments;

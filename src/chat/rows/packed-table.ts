@@ -43,6 +43,11 @@ export class PackedRows<Data> {
     for (const [id, value] of this.packed.entries(prefix)) yield this.#decode(id, value);
   }
 
+  /** The ids of the rows that equal `data` apart from their id. Reads all rows, without decoding them. */
+  idsLike(data: Data): readonly string[] {
+    return this.packed.keysWith(this.type.encode(data));
+  }
+
   #decode(id: string, value: Uint8Array): Data {
     const data = this.type.decode(id, value);
     assert(data !== null, 'rows in memory can be decoded');

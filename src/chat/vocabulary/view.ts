@@ -30,7 +30,7 @@ export interface ChatView {
   accountByName(name: string): Account | undefined;
   accountById(id: AccountId): Account | undefined;
   accountByEmail(email: string): Account | undefined;
-  /** Deleted accounts whose UUID is known, unordered. */
+  /** Deleted accounts whose UUID is known, unordered. Later changes do not affect it. */
   formerAccounts(): Iterable<{ readonly account: AccountId; readonly uuid: string }>;
   /** Whether the name looks like an existing one, with letters of another script. */
   isConfusable(name: string): boolean;

@@ -1,4 +1,6 @@
 /** The accounts of an export: members and bearers by their UUID, deleted accounts and guests by a number in order of appearance. */
+import type { Clock } from '../../base/clock.ts';
+import { inSlices } from '../../base/slices.ts';
 import type { FrozenAccountDetails } from '../../chat/vocabulary/frozen-state.ts';
 import type { ProfileData } from '../../chat/vocabulary/profile-types.ts';
 import type { Account, AccountId, ReceiptData } from '../../chat/vocabulary/types.ts';
@@ -12,6 +14,7 @@ export class ExportedAccounts {
   readonly receipts: ReceiptData[] = [];
   /** Sorted by name, with guests. */
   readonly #accounts: Iterable<Account>;
+  readonly #former: ReturnType<ChatView['formerAccounts']>;
   readonly #details: FrozenAccountDetails;
   /** Of the exported accounts, in their order. */
   readonly #uuids: string[] = [];
@@ -25,11 +28,8 @@ export class ExportedAccounts {
   /** Copies what later entries could change. */
   constructor(view: ChatView, details: FrozenAccountDetails) {
     this.#accounts = view.accounts();
+    this.#former = view.formerAccounts();
     this.#details = details;
-    for (const { account: id, uuid } of view.formerAccounts()) {
-      this.#formerUuids.set(id, uuid);
-      if (id < this.#oldest.id) this.#oldest = { id, uuid };
-    }
   }
 
   get count(): number {
@@ -58,6 +58,16 @@ export class ExportedAccounts {
         sent: details.sentBy(id),
         ...(details.isDisabled(id) ? { disabled: true } : {}),
       };
+    }
+  }
+
+  /** Must be done before `introduce`. */
+  async readFormer(clock: Pick<Clock, 'after'>): Promise<void> {
+    for await (const slice of inSlices(this.#former, clock)) {
+      for (const { account: id, uuid } of slice) {
+        this.#formerUuids.set(id, uuid);
+        if (id < this.#oldest.id) this.#oldest = { id, uuid };
+      }
     }
   }
 

@@ -74,6 +74,7 @@ export class Exporter {
     const { groups } = this.#state;
     yield { kind: 'conclave-export', version: exportVersion };
     yield* accounts.lines();
+    await accounts.readFormer(this.#clock);
     yield* this.#settings.profileLines(this.#store);
     const groupNames = new Map<ConversationId, string>();
     for (const [position, head] of this.#groups.entries()) {

@@ -94,7 +94,7 @@ export class Inventory {
     const view = this.#view;
     if (view.format > 0 && view.format < requiredFormat)
       throw new CodedError('UNAVAILABLE', 'Upgrade all nodes before this import.');
-    return this.#lines(view.accounts(), [...view.formerAccounts()], view.groups(), view.imports.origins());
+    return this.#lines(view.accounts(), view.formerAccounts(), view.groups(), view.imports.origins());
   }
 
   *#lines(

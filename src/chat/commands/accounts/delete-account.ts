@@ -59,11 +59,7 @@ export function removeAccount(context: Context): void {
   tables.disabled.delete(actor.id);
   tables.resets.delete(actor.id);
   tables.lastSeen.delete(String(actor.id));
-  if (actor.kind === 'member') {
-    for (const { identity, account } of tables.identities.values()) {
-      if (account === actor.id) tables.identities.delete(identity);
-    }
-  }
+  tables.identities.removeOf(actor.id);
   rememberUuid(context, actor);
   tables.accounts.remove(actor.id);
   context.emit({ kind: 'account-deleted', account: actor.id, name: actor.name });

@@ -67,7 +67,7 @@ interface Person {
 
 function accountOf(context: Context, person: Person): Account | RejectionCode {
   const { accounts, identities } = context.tables;
-  const known = accounts.byId(identities.get(person.identity)?.account ?? 0);
+  const known = accounts.byId(identities.accountOf(person.identity) ?? 0);
   if (known !== undefined) return known;
   const { displayName = null, email = null, uuid } = person;
   const linked = email === null ? undefined : accounts.byEmail(email);
