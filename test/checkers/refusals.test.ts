@@ -48,6 +48,9 @@ t.test('refusals: UNAVAILABLE is allowed only during a fault and after the clien
 
 t.test('refusals: the end of a session explains unknown outcomes', async (t) => {
   t.notOk(isRefusal({ outcome: 'unknown', inNextSession: true }, troubled));
+  t.ok(isRefusal({ outcome: 'unknown', inNextSession: true }, quiet));
+  t.notOk(isRefusal({ outcome: 'unknown', inNextSession: true }, { ...quiet, areSessionsFull: true }));
+  t.ok(isRefusal({ outcome: 'unknown' }, { ...quiet, areSessionsFull: true }));
   t.ok(isRefusal({ outcome: 'UNAVAILABLE', inNextSession: true }, troubled));
   t.notOk(isRefusal({ outcome: 'AUTH_REQUIRED', inNextSession: true }, quiet));
   t.ok(isRefusal({ outcome: 'AUTH_REQUIRED' }, troubled));

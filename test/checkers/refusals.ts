@@ -40,6 +40,8 @@ export interface FaultTimes {
   readonly fullSinceMs: number | null;
   /** Time for which a client retries a change. */
   readonly giveUpMs: number;
+  /** A session can end without a fault, while it is in use. */
+  readonly areSessionsFull?: boolean;
 }
 
 /** Rejections that result from the request itself. Other checkers verify them. */
@@ -68,6 +70,7 @@ export function checkRefusals(answers: readonly Answer[], faults: FaultTimes): V
 
 function hasReason(answer: Answer, faults: FaultTimes): boolean {
   const { op, outcome, atMs } = answer;
+  if (outcome === 'unknown' && answer.inNextSession && faults.areSessionsFull === true) return true;
   switch (outcome) {
     case 'receipt':
       return true;

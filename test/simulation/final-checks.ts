@@ -52,7 +52,7 @@ export async function checkRun(run: FinishedRun): Promise<readonly Violation[]> 
     ...checkLinearizable(accountModel, run.records.accounts, 'account'),
     ...checkLinearizable(memberModel, run.records.members, 'the membership of'),
     ...checkRefusals(run.records.answers.all, faultTimesOf(run)),
-    ...checkSessions(run.records.answers.all, run.records.answers.lostSessions, run.plan.sessionIdleMs),
+    ...checkLostSessions(run),
     ...checkElections(run),
     ...(await checkFiles(run)),
     ...(await checkPages(run.world, run.pages)),
@@ -79,7 +79,14 @@ function faultTimesOf({ plan, injector, watch }: FinishedRun): FaultTimes {
     sinceMs: noticed.length === 0 ? null : Math.min(...noticed),
     fullSinceMs: injector.firstMs.get('full-disk') ?? null,
     giveUpMs: plan.giveUpMs,
+    areSessionsFull: plan.maxSessions !== undefined,
   };
+}
+
+/** At the limit of sessions, any login can end another one. */
+function checkLostSessions({ plan, records: { answers } }: FinishedRun): readonly Violation[] {
+  if (plan.maxSessions !== undefined) return [];
+  return checkSessions(answers.all, answers.lostSessions, plan.sessionIdleMs);
 }
 
 function conversationsOf(run: FinishedRun, user: Actor): readonly string[] {

@@ -61,6 +61,8 @@ export interface Plan {
   readonly requestsBarriers?: boolean;
   /** Passive subscribers of each node. Default in stored plans: 0. */
   readonly bystanders?: number;
+  /** Logged-in sessions that the cluster keeps. Default: the program's limit. */
+  readonly maxSessions?: number;
   readonly faults: readonly PlannedFault[];
   readonly actions: readonly PlannedAction[];
 }
@@ -121,6 +123,7 @@ export function makePlan({ seed, seconds, profile, nodes }: PlanOptions): Plan {
   const bystanders =
     profiles[profile].isCrowded === true ? (crowdSizes[random.below(crowdSizes.length)] ?? 0) : 0;
   const plan = { ...chosen, faults, actions, ...habits, smallAppends, requestsBarriers, bystanders };
+  if (profiles[profile].hasFewSessions === true) return { ...plan, maxSessions: users + random.below(3) };
   return profiles[profile].hasPages === true ? withPages(plan, random) : plan;
 }
 

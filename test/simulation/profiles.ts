@@ -16,6 +16,7 @@ export const profileNames = [
   'membership',
   'clients',
   'sessions',
+  'full-sessions',
   'amendments',
   'files',
   'crowd',
@@ -40,6 +41,8 @@ export interface Profile {
   readonly marksRead?: true;
   /** Half of the actions are those of contenders, who log in all the time. */
   readonly areContendersBusy?: true;
+  /** The limit of sessions is about the number of clients. */
+  readonly hasFewSessions?: true;
   /** Nodes have bystanders. */
   readonly isCrowded?: true;
   /** People also use the chat page. */
@@ -159,6 +162,14 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
     },
     pick: 1,
     everyMs: 1_500,
+  },
+  /** Logins displace the sessions of others. */
+  'full-sessions': {
+    faults: { ...all, 'client-anew': 4 },
+    pick: 0.6,
+    everyMs: 4_000,
+    areContendersBusy: true,
+    hasFewSessions: true,
   },
   amendments: { faults: all, pick: 0.5, everyMs: 3_500, amends: true, marksRead: true },
   files: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true },

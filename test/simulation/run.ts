@@ -1,5 +1,6 @@
 /** One run: carries out a plan, reverts all faults, waits for recovery, and checks everything that was recorded. */
 import { parseConfig } from '../../src/base/config.ts';
+import { limits } from '../../src/base/limits.ts';
 import { seededRandom } from '../../src/base/prng.ts';
 import { Actor, GROUP } from './actor.ts';
 import { ClientNetwork } from './client-network.ts';
@@ -69,9 +70,14 @@ export class Run {
     this.plan = plan;
     const { world } = this;
     const stream = (number: number): ReturnType<typeof seededRandom> => seededRandom(plan.seed * 64 + number);
-    const { sessionIdleMs } = plan;
+    const { sessionIdleMs, maxSessions: sessions = limits.sessions } = plan;
     // In a long run, faults leave more uploads unfinished than an account may have.
-    const bounds = { sessionIdleMs, anonymousSessionIdleMs: sessionIdleMs, leasesPerAccount: 100_000 };
+    const bounds = {
+      sessions,
+      sessionIdleMs,
+      anonymousSessionIdleMs: sessionIdleMs,
+      leasesPerAccount: 100_000,
+    };
     this.records = new Records(world, this.outcomes);
     this.watch = new Watch(world, this.happened, bounds);
     const ids = Array.from({ length: plan.nodes }, (_, i) => i + 1);
@@ -246,11 +252,15 @@ export class Run {
     if (watch.findings.length > 0) return;
     for (const violation of await checkReadMarks(this)) watch.report(violation);
     await awaitLostLines(this);
-    // Sessions may have expired during a long outage, which only the next entry reveals.
-    for (const user of users) user.send(GROUP);
-    await this.#waitUntilQuiet();
-    if (watch.findings.length > 0) return;
-    const contenders = this.actors.slice(users.length);
+    const { maxSessions } = this.plan;
+    // Sessions may have expired during a long outage, which only the next entry reveals. At the limit, each new one displaces another.
+    for (let round = 0; round <= (maxSessions ?? 0); round++) {
+      for (const user of users) user.send(GROUP);
+      await this.#waitUntilQuiet();
+      if (watch.findings.length > 0) return;
+    }
+    // At the limit, their logins would interrupt the others.
+    const contenders = maxSessions === undefined ? this.actors.slice(users.length) : [];
     const participants = {
       world,
       cluster,
