@@ -302,6 +302,14 @@ export class ChatMachine implements ChatView {
     return this.#tables.conversations.groups.inOrder();
   }
 
+  groupsVisibleTo(
+    account: AccountId | null,
+    after = '',
+    count = Number.POSITIVE_INFINITY,
+  ): readonly GroupView[] {
+    return this.#tables.conversations.groupsVisibleTo(account, after, count);
+  }
+
   groupsWithPort(): readonly GroupView[] {
     return [...this.#tables.conversations.groups.byPort().values()];
   }

@@ -210,6 +210,7 @@ export class Group extends LargeConversation implements GroupView, GroupData, Ro
   readonly createdMs: number;
   readonly address: GroupAddress | null;
   #name: string;
+  #folded: string;
   #alias: string | null;
   #owner: AccountId | null;
   #passwordHash: string | null;
@@ -223,6 +224,7 @@ export class Group extends LargeConversation implements GroupView, GroupData, Ro
     this.createdMs = data.createdMs;
     this.address = data.address;
     this.#name = data.name;
+    this.#folded = foldName(data.name);
     this.#alias = data.alias;
     this.#owner = data.owner;
     this.#passwordHash = data.passwordHash;
@@ -236,7 +238,7 @@ export class Group extends LargeConversation implements GroupView, GroupData, Ro
   }
 
   get folded(): string {
-    return foldName(this.#name);
+    return this.#folded;
   }
 
   get alias(): string | null {
@@ -281,6 +283,7 @@ export class Group extends LargeConversation implements GroupView, GroupData, Ro
 
   setName(name: string): void {
     this.#name = name;
+    this.#folded = foldName(name);
     if (this.#alias !== null && foldName(this.#alias) === this.folded) this.#alias = null;
   }
 

@@ -90,6 +90,13 @@ export class Conversations {
     );
   }
 
+  /** See `ChatView.groupsVisibleTo`. */
+  groupsVisibleTo(account: AccountId | null, after: string, count: number): readonly Group[] {
+    const own = account === null ? [] : (this.#byAccount.get(account) ?? []);
+    const ownGroups = own.filter((each) => typeof each !== 'number');
+    return this.#groups.listed(ownGroups, after, count);
+  }
+
   /** `fronts`: a copy that later changes do not affect. */
   frozen(fronts: Fronts): Pick<FrozenState, 'groups' | 'lobby' | 'directs'> {
     return {
@@ -262,7 +269,7 @@ export class Conversations {
     this.#direct.restore(rows);
     this.#byAccount = keys.byAccount;
     this.#lobby = keys.lobby;
-    for (const data of groups) this.#groups.add(new Group(data));
+    this.#groups.restore(groups.map((data) => new Group(data)));
     for (const large of [this.#lobby, ...this.#groups.all()]) {
       large.cutFront(this.#fronts.get(large.id)?.firstSequence ?? 1);
       large.memberRows = members.get(large.id) ?? large.memberRows;

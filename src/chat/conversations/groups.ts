@@ -4,13 +4,15 @@ import { foldName } from '../names/names.ts';
 import type { AccountId, ConversationId, NamedAccount } from '../vocabulary/types.ts';
 import type { Group } from './conversation.ts';
 import type { Members } from './members.ts';
+import { byName, SortedGroups } from './sorted-groups.ts';
 
 export class Groups {
   readonly #byId = new Map<ConversationId, Group>();
   readonly #byFoldedName = new Map<string, Group>();
   readonly #byPort = new Map<number, Group>();
-  /** Cache; null after a change. */
-  #inOrder: readonly Group[] | null = null;
+  #sorted = new SortedGroups();
+  /** In a large team, most groups are unnamed conversations, which a list must not have to skip. */
+  #public = new SortedGroups();
   readonly #membersInOrder = new Map<ConversationId, readonly NamedAccount[]>();
 
   get size(): number {
@@ -40,9 +42,17 @@ export class Groups {
     return this.#byId.values();
   }
 
+  /** A copy. */
   inOrder(): readonly Group[] {
-    this.#inOrder ??= [...this.#byId.values()].sort((a, b) => (a.folded < b.folded ? -1 : 1));
-    return this.#inOrder;
+    return this.#sorted.after('');
+  }
+
+  /** The first `count` groups after a name, among the public ones and `own`. */
+  listed(own: readonly Group[], after: string, count: number): readonly Group[] {
+    const folded = foldName(after);
+    const open = this.#public.after(folded, count);
+    const hidden = own.filter((group) => !group.isVisibleTo(null) && group.folded > folded);
+    return hidden.length === 0 ? open : open.concat(hidden).sort(byName).slice(0, count);
   }
 
   /** Cached until somebody joins or leaves: account names never change. */
@@ -65,25 +75,28 @@ export class Groups {
   }
 
   add(group: Group): void {
-    this.#byId.set(group.id, group);
-    for (const name of namesOf(group)) this.#byFoldedName.set(name, group);
-    if (group.listenerPort !== null) this.#byPort.set(group.listenerPort, group);
-    this.#inOrder = null;
+    this.#index(group);
+    this.#sorted.add(group);
+    if (group.isVisibleTo(null)) this.#public.add(group);
   }
 
   change(group: Group, change: (group: Group) => void): void {
-    for (const name of namesOf(group)) this.#byFoldedName.delete(name);
-    if (group.listenerPort !== null) this.#byPort.delete(group.listenerPort);
+    this.#unindex(group);
     change(group);
     this.add(group);
   }
 
   remove(group: Group): void {
+    this.#unindex(group);
     this.#byId.delete(group.id);
-    for (const name of namesOf(group)) this.#byFoldedName.delete(name);
-    if (group.listenerPort !== null) this.#byPort.delete(group.listenerPort);
     this.#membersInOrder.delete(group.id);
-    this.#inOrder = null;
+  }
+
+  restore(groups: readonly Group[]): void {
+    for (const group of groups) this.#index(group);
+    const sorted = groups.toSorted(byName);
+    this.#public = new SortedGroups(sorted.filter((group) => group.isVisibleTo(null)));
+    this.#sorted = new SortedGroups(sorted);
   }
 
   clear(): void {
@@ -91,7 +104,21 @@ export class Groups {
     this.#byFoldedName.clear();
     this.#byPort.clear();
     this.#membersInOrder.clear();
-    this.#inOrder = null;
+    this.restore([]);
+  }
+
+  #index(group: Group): void {
+    this.#byId.set(group.id, group);
+    for (const name of namesOf(group)) this.#byFoldedName.set(name, group);
+    if (group.listenerPort !== null) this.#byPort.set(group.listenerPort, group);
+  }
+
+  /** Of everything that a change of the group can affect. */
+  #unindex(group: Group): void {
+    for (const name of namesOf(group)) this.#byFoldedName.delete(name);
+    if (group.listenerPort !== null) this.#byPort.delete(group.listenerPort);
+    this.#sorted.remove(group);
+    if (group.isVisibleTo(null)) this.#public.remove(group);
   }
 }
 

@@ -48,5 +48,8 @@ export function isGroupName(text: string): boolean {
 
 /** Folds ASCII capitals only. `toLowerCase` would turn the Kelvin sign into `k`, and depends on the platform's Unicode version. */
 export function foldName(name: string): string {
-  return /[A-Z]/.test(name) ? name.replace(/[A-Z]/g, (capital) => capital.toLowerCase()) : name;
+  if (!/[A-Z]/.test(name)) return name;
+  return /[\u0080-\uffff]/.test(name)
+    ? name.replace(/[A-Z]/g, (capital) => capital.toLowerCase())
+    : name.toLowerCase();
 }

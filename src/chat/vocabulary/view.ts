@@ -95,8 +95,10 @@ export interface ChatView {
   groupByName(name: string): GroupView | undefined;
   /** The same, without groups that are hidden from the account. */
   groupFor(account: AccountId | null, name: string): GroupView | undefined;
-  /** Sorted by lower-cased name, without the lobby. */
+  /** Sorted by lower-cased name, without the lobby. Later changes do not affect the list. */
   groups(): readonly GroupView[];
+  /** The first `count` of them after a name that the account may see. Does not visit the others. */
+  groupsVisibleTo(account: AccountId | null, after?: string, count?: number): readonly GroupView[];
   /** Groups with a port of their own on every node. */
   groupsWithPort(): readonly GroupView[];
   /** Sorted by lower-cased name. Cached until somebody joins or leaves. */

@@ -103,14 +103,14 @@ export class Output {
     this.reply(this.numeric(name, params, text));
   }
 
-  /** Writes a long reply as fast as the client reads it, and lets other connections run in between. */
-  async replyAll(lines: Iterable<Outgoing>): Promise<void> {
+  /** Writes a long reply as fast as the client reads it, and lets other connections run in between. Null: work without a line. */
+  async replyAll(lines: Iterable<Outgoing | null>): Promise<void> {
     const iterator = lines[Symbol.iterator]();
     const writeSlice = (): boolean => {
-      const slice: Outgoing[] = [];
+      const slice: (Outgoing | null)[] = [];
       for (let next = iterator.next(); next.done !== true; next = iterator.next())
         if (slice.push(next.value) === sliceLines) break;
-      this.reply(...slice);
+      this.reply(...slice.filter((line) => line !== null));
       return slice.length === sliceLines;
     };
     while (await this.#budget.run(this, writeSlice)) if (!(await this.transport.drained())) return;

@@ -14,7 +14,7 @@ import {
   type MemberEntry,
   type OnlineEntry,
 } from '../../protocol/requests.ts';
-import type { NameList } from './name-lists.ts';
+import type { ListWindow, NameList } from './name-lists.ts';
 
 export interface PresenceView {
   isOnline(account: AccountId): boolean;
@@ -48,19 +48,23 @@ export class ConversationReads {
   }
 
   /** `account` null: the reader is not logged in. */
-  groups(account: AccountId | null, filter: GroupFilter): NameList<GroupView> {
+  groups(account: AccountId | null, filter: GroupFilter, window: ListWindow): NameList<GroupView> {
     return {
-      items: this.#groupsIn(account, filter).filter((group) => group.isVisibleTo(account)),
+      items: this.#groupsIn(account, filter, window),
       answer: (page) => ({ op: 'groups', groups: page.map((group) => this.#entryOf(group, account)) }),
     };
   }
 
-  #groupsIn(account: AccountId | null, { group: name, joined = false }: GroupFilter): readonly GroupView[] {
+  #groupsIn(
+    account: AccountId | null,
+    { group: name, joined = false }: GroupFilter,
+    { after, count }: ListWindow,
+  ): readonly GroupView[] {
     if (name !== undefined) {
-      const group = this.#view.groupByName(name);
+      const group = this.#view.groupFor(account, name);
       return group === undefined || (joined && (account === null || !group.includes(account))) ? [] : [group];
     }
-    if (!joined) return this.#view.groups();
+    if (!joined) return this.#view.groupsVisibleTo(account, after, count);
     const own = account === null ? [] : this.#view.conversationsOf(account);
     return own
       .filter((each) => each.kind === 'group')

@@ -28,6 +28,14 @@ export interface NameList<Item extends Named> {
   readonly answer: (items: readonly Item[]) => Success;
 }
 
+/** A list without `prefix` and `matches` needs to contain only the first `count` items after that name. */
+export interface ListWindow {
+  readonly after: string;
+  readonly count: number;
+}
+
+type ListReader<Item extends Named> = (window: ListWindow) => NameList<Item>;
+
 export interface ListPage {
   readonly value: Success;
   readonly more: boolean;
@@ -45,18 +53,18 @@ export class ListPager {
 
   /** `read` returns the list as it is now. Throws `CodedError` BUSY, and what `read` throws. */
   async *pages<Item extends Named>(
-    read: () => NameList<Item>,
+    read: ListReader<Item>,
     { after, limit = Number.POSITIVE_INFINITY }: NamePage,
   ): AsyncGenerator<ListPage, void, void> {
     let missing = limit;
-    let page = nextPage(read(), after, missing);
+    let page = nextPage(read, after, missing);
     // A search with few hits reads every page, whatever its limit.
     const isLong = page.hasMore && (limit > pageItems || page.list.matches !== undefined);
     if (isLong && this.#turns.waiting >= maxWaitingLists) throw new CodedError('BUSY');
     if (this.#spent + page.items.length < pageItems) this.#spent += page.items.length;
     else {
       await this.#nextTurn();
-      page = nextPage(read(), after, missing);
+      page = nextPage(read, after, missing);
     }
     let listed: readonly Item[] = [];
     for (;;) {
@@ -70,7 +78,7 @@ export class ListPager {
         listed = [];
       }
       await this.#nextTurn();
-      page = nextPage(read(), items.at(-1)?.name, missing);
+      page = nextPage(read, items.at(-1)?.name, missing);
     }
   }
 
@@ -80,11 +88,14 @@ export class ListPager {
   }
 }
 
-function nextPage<Item extends Named>(list: NameList<Item>, after: string | undefined, missing: number) {
+function nextPage<Item extends Named>(read: ListReader<Item>, after: string | undefined, missing: number) {
+  const count = Math.min(pageItems, missing);
+  // One more tells whether the list goes on.
+  const list = read({ after: after ?? '', count: count + 1 });
   const { items, prefix = '' } = list;
   const last = foldName(after ?? '');
   const from = firstAbove(items, ({ name }) => foldName(name) > last && foldName(name) >= prefix);
   const to = firstAbove(items, ({ name }) => foldName(name).slice(0, prefix.length) > prefix);
-  const end = from + (list.matches === undefined ? Math.min(pageItems, missing) : pageItems);
+  const end = from + (list.matches === undefined ? count : pageItems);
   return { list, items: items.slice(from, Math.min(to, end)), hasMore: end < to };
 }

@@ -91,11 +91,9 @@ export class Administration {
     const refused = await this.#catchUp();
     if (refused !== null) return refused;
     const { view } = this.#options;
-    const folded = foldName(after);
-    const all = view.groups().filter((group) => group.isVisibleTo(null));
-    const from = firstAbove(all, ({ name }) => foldName(name) > folded);
-    const groups = all.slice(from, from + limit).map((group) => groupEntry(view, group));
-    return { kind: 'done', value: { groups, more: from + limit < all.length } };
+    const found = view.groupsVisibleTo(null, after, limit + 1);
+    const groups = found.slice(0, limit).map((group) => groupEntry(view, group));
+    return { kind: 'done', value: { groups, more: found.length > limit } };
   }
 
   /** Idempotent. Guests cannot be administrators. */

@@ -95,7 +95,10 @@ export class ReadService {
       case 'search':
         return pager.pages(() => listUsers(view, presence, request), request.op === 'users' ? {} : request);
       case 'groups':
-        return pager.pages(() => this.#reads.groups(identity?.account ?? null, request), request);
+        return pager.pages(
+          (window) => this.#reads.groups(identity?.account ?? null, request, window),
+          request,
+        );
       case 'people': {
         const prepared =
           request.users === undefined ? request : { ...request, users: preparedName(request.users) };

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import { connect } from '../../../src/client/index.ts';
+import { ConversationReads } from '../../../src/gateway/reads/conversation-reads.ts';
 import {
   type ListPage,
   ListPager,
@@ -10,6 +11,7 @@ import {
 } from '../../../src/gateway/reads/name-lists.ts';
 import { listUsers } from '../../../src/gateway/reads/people-reads.ts';
 import { listIn } from '../../../src/protocol/requests.ts';
+import { World } from '../../chat/support/world.ts';
 import { startNodes } from '../../harness/gateway.ts';
 import { LineClient } from '../../harness/line-client.ts';
 import { NativeClient } from '../../harness/native-client.ts';
@@ -109,6 +111,35 @@ t.test(
     t.equal((await collect(read(many, 'p', { limit: 5 }, pager))).names.length, 5);
   },
 );
+
+t.test('lists: groups come in pages, with the own hidden ones and without those of others', async (t) => {
+  const world = new World();
+  const owners = Array.from({ length: 20 }, (_, at) => world.register(`owner${at}`));
+  const [reader = 0] = owners;
+  const isPrivate = (at: number) => at % 3 === 0;
+  for (const [at, name] of many.entries()) {
+    const owner = owners[at % owners.length];
+    world.raw({ kind: 'join-group', name, seen: null, create: true, passwordHash: null }, owner);
+    if (isPrivate(at)) world.raw({ kind: 'set-group-private', name, isPrivate: true }, owner);
+  }
+  const reads = new ConversationReads(world.machine, { isOnline: () => false, online: () => [] });
+  for (const account of [reader, null]) {
+    const visible = many.filter((_, at) => !isPrivate(at) || owners[at % owners.length] === account);
+    for (const limit of [1, pageItems, pageItems + 1, undefined]) {
+      for (const skipped of [0, 1, 7, visible.length - pageItems, visible.length]) {
+        const page = { after: visible[skipped - 1]?.toUpperCase() ?? '', ...(limit && { limit }) };
+        const { names } = await collect(
+          pagerWith().pages((window) => reads.groups(account, {}, window), page),
+        );
+        t.ok(
+          names.join() === visible.slice(skipped).slice(0, limit).join(),
+          `${account} ${limit} ${skipped}`,
+        );
+      }
+    }
+  }
+  t.equal(reads.groups(reader, {}, { after: '', count: 5 }).items.length, 5, 'a short page reads few');
+});
 
 t.test('lists: a node answers long ones over every protocol, and other requests meanwhile', async (t) => {
   const { cluster, nodes, stop } = await startNodes(1);

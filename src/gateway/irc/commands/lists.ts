@@ -50,20 +50,22 @@ function* memberLines(user: User, target: string): Generator<Outgoing> {
   else yield* namesLines(user.network, user.output, channel);
 }
 
-function* groupLines(user: User, conditions: readonly string[]): Generator<Outgoing> {
+function* groupLines(user: User, conditions: readonly string[]): Generator<Outgoing | null> {
   const { network, output, account } = user;
   if (conditions.length > listConditions)
     throw new Failure('INVALID_PARAMS', `At most ${listConditions} conditions are allowed.`);
   const masks = conditions.filter((condition) => !/^[!<>]/.test(condition));
-  for (const group of [...network.view.groups()]) {
-    if (!group.isVisibleTo(account.id)) continue;
+  for (const group of network.view.groupsVisibleTo(account.id)) {
     const { name, topic } = channelOf(network, group);
     const folded = foldName(name);
     const isShown = isReadable(user, group);
     const members = isShown ? group.memberCount : 0;
-    if (masks.length > 0 && !masks.some((mask) => matchesGlob(folded, mask))) continue;
-    if (conditions.some((condition) => excludes(condition, folded, members))) continue;
-    yield output.numeric('list', [name, String(members)], isShown ? topic : '');
+    const isListed =
+      // It may have become private since an earlier slice.
+      group.isVisibleTo(account.id) &&
+      (masks.length === 0 || masks.some((mask) => matchesGlob(folded, mask))) &&
+      !conditions.some((condition) => excludes(condition, folded, members));
+    yield isListed ? output.numeric('list', [name, String(members)], isShown ? topic : '') : null;
   }
   yield output.numeric('endOfList');
 }
