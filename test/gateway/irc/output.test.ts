@@ -37,3 +37,18 @@ t.test('irc: a hint for many has the tags that each has asked for', async (t) =>
     ['', '@account=ann ', '@time=1970-01-01T00:00:00.000Z ', ''].map((tags) => `${tags}:ann AWAY\r\n`),
   );
 });
+
+t.test('irc: a long search without hits also takes turns', async (t) => {
+  const { clock, written, outputs } = connections(1);
+  let examined = 0;
+  function* search() {
+    for (; examined < 10_000; examined++) yield null;
+    yield { command: 'END' };
+  }
+  const reply = outputs[0]?.replyAll(search());
+  await clock.turn();
+  t.ok(examined < 1_000);
+  while (examined < 10_000) await clock.turn();
+  await reply;
+  t.equal(written.flat().join(''), 'END\r\n');
+});
