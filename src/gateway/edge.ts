@@ -185,6 +185,11 @@ export class Edge {
     ];
   }
 
+  /** Call it after the engine has started: what it has loaded comes without events. */
+  start(): void {
+    this.delivery.hub.reset(this.#options.engine.status().appliedIndex);
+  }
+
   openNative(socket: NativeSocket, address: string | null = null, admission = this.admit(address)): void {
     const session = new NativeSession(socket, this.#shared, address, admission);
     this.#natives.add(session);

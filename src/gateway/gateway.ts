@@ -118,6 +118,7 @@ export class Gateway {
     const self = nodeConfig(this.#options.config, this.#options.node);
     const { httpPort } = self;
     const host = listenHost(self);
+    this.#edge.start();
     const [chatPort = 0, ...listenerPorts] = await this.#lines.listen();
     await this.#http.ready();
     const http = await listen(this.#http.server, host, httpPort, 'HTTP port');

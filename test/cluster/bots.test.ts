@@ -176,6 +176,21 @@ t.test(
   },
 );
 
+t.test('bots: on a node that has just restarted, a stream without a cursor also begins now', async (t) => {
+  const node = cluster.node((await cluster.leader()).id);
+  const token = await joinOverHttp(node, 'quiet');
+  const say = (text: string) => call(node, 'POST', '/conversations/quiet/messages', { text }, { token });
+  await say('old');
+  await cluster.end(node.id, 'SIGTERM');
+  await cluster.restart(node.id);
+  const stream = await EventReader.open(node, token);
+  t.teardown(() => stream.close());
+  await stream.next('caught-up');
+  await say('new');
+  await stream.next('message', ({ data }) => data.text === 'new');
+  t.same(stream.texts(), ['new']);
+});
+
 t.test('bots: no access token and no secret of a webhook is in data or logs', async (t) => {
   await cluster.stopAll();
   t.equal(secrets.length, 7);

@@ -159,6 +159,7 @@ export class SimulatedNode {
     this.#edge = edge;
     await handle.start();
     files.start();
+    edge.start();
     const { httpPort } = nodeConfig(config, this.node);
     const door = new FileRoutes({
       uploads: edge.uploads,
