@@ -15,7 +15,26 @@ export async function* inSlices<Item>(
     if (slice.push(item) < sliceItems) continue;
     yield slice;
     slice = [];
-    await new Promise<void>((resolve) => clock.after(0, resolve));
+    await nextTurn(clock);
   }
   yield slice;
+}
+
+/** Like `flatMap`, with a pause after each slice. The first slice is done before it returns, so a short list is read at one instant. */
+export async function flatMapInSlices<Item, Found>(
+  items: readonly Item[],
+  map: (item: Item) => readonly Found[],
+  clock: Pick<Clock, 'after'>,
+): Promise<Found[]> {
+  const found: Found[] = [];
+  let done = 0;
+  for (const item of items) {
+    found.push(...map(item));
+    if (++done % sliceItems === 0) await nextTurn(clock);
+  }
+  return found;
+}
+
+function nextTurn(clock: Pick<Clock, 'after'>): Promise<void> {
+  return new Promise((resolve) => clock.after(0, resolve));
 }

@@ -266,6 +266,14 @@ export class ChatMachine implements ChatView {
     return conversations.lobby.lastSequence === 0 ? own : [...own, conversations.lobby];
   }
 
+  groupsOf(account: AccountId): readonly GroupView[] {
+    return this.#tables.conversations.groupsOf(account);
+  }
+
+  partnersOf(account: AccountId): readonly AccountId[] {
+    return this.#tables.conversations.partnersOf(account);
+  }
+
   amendmentsOf(conversation: ConversationId): AmendmentHead | undefined {
     return this.#tables.amendments.headOf(conversation);
   }

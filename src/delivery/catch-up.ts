@@ -1,10 +1,12 @@
 /**
- * Reads an account's messages and amendments from the store as one stream: merged over its conversations by log index, up to the state of
- * the view at the start. Reads in pages, as the consumer asks, and holds one page for each conversation.
+ * Reads an account's messages and amendments from the store as one stream: merged over its conversations by log index. Reads in pages, as
+ * the consumer asks, and holds one page for each conversation.
  */
 
 import { groupMark, lobbyName } from '../base/addresses.ts';
+import type { Clock } from '../base/clock.ts';
 import { MinHeap } from '../base/min-heap.ts';
+import { flatMapInSlices, sliceItems } from '../base/slices.ts';
 import { decodeAmendment } from '../chat/codecs/amendment-codec.ts';
 import { decodeMessage } from '../chat/codecs/message-codec.ts';
 import { amendmentStream } from '../chat/conversations/amendments.ts';
@@ -43,6 +45,7 @@ export type Start =
 
 export interface CatchUpPorts extends StreamPorts {
   readonly sharedPushes?: SharedPushes;
+  readonly clock: Pick<Clock, 'after'>;
 }
 
 /** An entry of a page. Amendments become pushes only when they are delivered, since a later one may supersede them. */
@@ -70,6 +73,7 @@ interface Feed {
 /**
  * Yields the account's messages after `start` and its amendments after the log index `amendedAfter` (null: none), ascending by index.
  * Covers everything that the view contains at the first `next`. With `onSkipped`, a long backlog yields only its newest message.
+ * `liveAfter`: the caller gets everything after this index as events, so it may be left out.
  */
 export async function* readMissed(
   ports: CatchUpPorts,
@@ -77,11 +81,21 @@ export async function* readMissed(
   start: Start,
   amendedAfter: number | null = null,
   onSkipped?: SkipListener,
+  liveAfter = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<Push | AmendmentPush, void, void> {
-  // The view changes while the store is read: take what is needed now.
-  const messages = messageFeeds(ports, account, start);
-  let wanted = [...messages, ...amendmentFeeds(ports, account, amendedAfter)];
+  const wantedIn = (conversation: ConversationView): readonly Wanted[] => [
+    ...messageFeed(ports, conversation, account, start),
+    ...amendmentFeed(ports, conversation, amendedAfter),
+  ];
+  const own = ports.view.conversationsOf(account);
+  // Groups are read at once, since the account may leave them.
+  const shared = own.filter(({ kind }) => kind !== 'direct').flatMap(wantedIn);
+  const directs = own.filter(({ kind }) => kind === 'direct');
+  let wanted = shared.concat(await flatMapInSlices(directs, wantedIn, ports.clock));
+  // A new message in a later slice must not overtake one that an earlier slice has missed.
+  const until = directs.length > sliceItems ? liveAfter : Number.POSITIVE_INFINITY;
   if (onSkipped !== undefined) {
+    const messages = wanted.filter(({ source }) => source.stream === source.conversation);
     const long = await backlogsToSkip(ports, messages);
     const skipped = new Set(long.map(({ source }) => source.conversation));
     for (const id of skipped) onSkipped(id);
@@ -104,6 +118,7 @@ export async function* readMissed(
   for (let feed = heads.pop(); feed !== undefined; feed = heads.pop()) {
     const item = feed.page[feed.at];
     if (item === undefined) continue;
+    if (item.index > until) return;
     const push = item.kind === 'amendment' ? amendmentPushOf(ports.view, item.amendment) : item.push;
     const isKnown =
       push === null ||
@@ -135,18 +150,20 @@ async function openFeed(ports: CatchUpPorts, { source, first, after }: Wanted, l
   return feed;
 }
 
-function messageFeeds(ports: CatchUpPorts, account: AccountId, start: Start): readonly Wanted[] {
-  return ports.view
-    .conversationsOf(account)
-    .filter((conversation) => hasMore(conversation, start))
-    .map((conversation) => {
-      const joined = conversation.joinedBehind(account) + 1;
-      const source = messagesOf(ports, conversation);
-      const from = positionOf(conversation, start);
-      return from.kind === 'index'
-        ? { source, first: joined, after: from.index }
-        : { source, first: Math.max(joined, from.sequence + 1), after: null };
-    });
+/** None if the reader has all messages. */
+function messageFeed(
+  ports: CatchUpPorts,
+  conversation: ConversationView,
+  account: AccountId,
+  start: Start,
+): readonly Wanted[] {
+  if (!hasMore(conversation, start)) return [];
+  const joined = conversation.joinedBehind(account) + 1;
+  const source = messagesOf(ports, conversation);
+  const from = positionOf(conversation, start);
+  return from.kind === 'index'
+    ? [{ source, first: joined, after: from.index }]
+    : [{ source, first: Math.max(joined, from.sequence + 1), after: null }];
 }
 
 /** Where the reading of a conversation begins: after a log index or a sequence. */
@@ -187,28 +204,28 @@ async function itemsOf(ports: CatchUpPorts, sent: readonly Message[]): Promise<r
   });
 }
 
-function amendmentFeeds({ view }: CatchUpPorts, account: AccountId, after: number | null): readonly Wanted[] {
+function amendmentFeed(
+  { view }: CatchUpPorts,
+  { id, kind }: ConversationView,
+  after: number | null,
+): readonly Wanted[] {
   if (after === null) return [];
-  const wanted: Wanted[] = [];
-  for (const { id, kind } of view.conversationsOf(account)) {
-    const head = view.amendmentsOf(id);
-    if (head === undefined || head.lastIndex <= after) continue;
-    const amendmentAt = (revision: number, record: Uint8Array) => decodeAmendment(id, revision, record);
-    const source: Source = {
-      conversation: id,
-      stream: amendmentStream(id),
-      identity: identityOf(amendmentStream(id), kind, head.lastIndex),
-      first: () => view.retentionOf(id)?.firstRevision ?? 1,
-      last: head.lastRevision,
-      indexOf: (revision, record) => amendmentAt(revision, record).index,
-      decode: async (records) =>
-        records
-          .map(({ sequence, record }) => amendmentAt(sequence, record))
-          .map((amendment) => ({ kind: 'amendment', index: amendment.index, amendment })),
-    };
-    wanted.push({ source, first: source.first(), after });
-  }
-  return wanted;
+  const head = view.amendmentsOf(id);
+  if (head === undefined || head.lastIndex <= after) return [];
+  const amendmentAt = (revision: number, record: Uint8Array) => decodeAmendment(id, revision, record);
+  const source: Source = {
+    conversation: id,
+    stream: amendmentStream(id),
+    identity: identityOf(amendmentStream(id), kind, head.lastIndex),
+    first: () => view.retentionOf(id)?.firstRevision ?? 1,
+    last: head.lastRevision,
+    indexOf: (revision, record) => amendmentAt(revision, record).index,
+    decode: async (records) =>
+      records
+        .map(({ sequence, record }) => amendmentAt(sequence, record))
+        .map((amendment) => ({ kind: 'amendment', index: amendment.index, amendment })),
+  };
+  return [{ source, first: source.first(), after }];
 }
 
 /** Only a direct conversation can begin anew under its id, when an import restores its deleted members. */

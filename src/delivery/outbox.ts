@@ -300,7 +300,7 @@ export class Outbox implements Subscriber {
       const behind = from.kind === 'after' ? from.index : told;
       const amendedAfter = this.#sink.amended === undefined ? null : behind;
       const onSkippedNow = from === start ? onSkipped : undefined;
-      for await (const push of readMissed(ports, this.account, from, amendedAfter, onSkippedNow)) {
+      for await (const push of readMissed(ports, this.account, from, amendedAfter, onSkippedNow, told)) {
         if (this.#window >= limits.outboxBytes) await this.#waitForWindow();
         if (!this.#isPushing) return;
         this.#deliverWaiting(push);

@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { AccountId, ConversationId } from '../chat/vocabulary/types.ts';
 import type { ChatView } from '../chat/vocabulary/view.ts';
-import { ContactFinder, type ContactScope } from './contacts.ts';
+import { ContactFinder, type ContactScope, type ContactView } from './contacts.ts';
 import { MemberSelection } from './member-selection.ts';
 import type { Presence } from './presence.ts';
 
@@ -46,7 +46,7 @@ export interface Watcher {
 export interface WatchersOptions {
   readonly clock: Clock;
   readonly presence: Presence;
-  readonly view: Pick<ChatView, 'accountById' | 'conversation' | 'conversationsOf'>;
+  readonly view: ContactView & Pick<ChatView, 'accountById'>;
 }
 
 export class Watchers {

@@ -131,7 +131,9 @@ export class Indexer {
 
   /** Resolves with true once the index has all current messages of these conversations, or with false after `waitMs`. */
   async covers(conversations: readonly ConversationView[], waitMs: number): Promise<boolean> {
-    const wanted = new Map(conversations.map(({ id }) => [id, this.#lastOf(id) ?? notIndexed]));
+    const wanted = new Map<ConversationId, IndexProgress>();
+    for await (const slice of inSlices(conversations, this.#options.clock))
+      for (const { id } of slice) wanted.set(id, this.#lastOf(id) ?? notIndexed);
     if (this.#has(wanted)) return true;
     for (const id of wanted.keys()) this.#urgent.add(id);
     return await new Promise((resolve) => {

@@ -18,7 +18,13 @@ function openWorld() {
     for (const event of events) if (event.kind === 'message') state.sent.push(event.message);
   });
   const read = async (index: number, extra: Partial<CatchUpPorts>) => {
-    const ports = { view: world.engine.machine, store: world.store, pause: async () => undefined, ...extra };
+    const ports = {
+      view: world.engine.machine,
+      store: world.store,
+      clock: world.ports.clock,
+      pause: async () => undefined,
+      ...extra,
+    };
     const pushes = [];
     const before = world.reads;
     for await (const push of readMissed(ports, world.accounts[1] ?? 0, { kind: 'after', index }, index))

@@ -20,12 +20,12 @@ function write(world: World, counts: Readonly<Record<string, number>>, text = 'x
 
 /** How many messages to each address bob gets. */
 async function countReceived(world: World, start: Start): Promise<Record<string, number>> {
-  const { view, store } = world.ports;
+  const { view, store, clock } = world.ports;
   const counts: Record<string, number> = {};
   const count = (name: string): void => {
     counts[name] = (counts[name] ?? 0) + 1;
   };
-  const ports = { view, store, pause: async () => undefined };
+  const ports = { view, store, clock, pause: async () => undefined };
   for await (const push of readMissed(ports, world.accounts[1] ?? 0, start, null, () => count('skipped')))
     if (push.kind === 'message') count(push.toName);
   return counts;

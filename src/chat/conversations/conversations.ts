@@ -1,4 +1,5 @@
 /** All conversations, by id and by member. */
+import { assert } from '../../base/assert.ts';
 import { PackedMap } from '../../base/packed-map.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import type { ConversationData, GroupData } from '../rows/row-codec.ts';
@@ -90,11 +91,17 @@ export class Conversations {
     );
   }
 
+  groupsOf(account: AccountId): readonly Group[] {
+    return this.#byAccount.get(account)?.filter((own) => typeof own !== 'number') ?? [];
+  }
+
+  partnersOf(account: AccountId): readonly AccountId[] {
+    return this.#byAccount.get(account)?.filter((own) => typeof own === 'number') ?? [];
+  }
+
   /** See `ChatView.groupsVisibleTo`. */
   groupsVisibleTo(account: AccountId | null, after: string, count: number): readonly Group[] {
-    const own = account === null ? [] : (this.#byAccount.get(account) ?? []);
-    const ownGroups = own.filter((each) => typeof each !== 'number');
-    return this.#groups.listed(ownGroups, after, count);
+    return this.#groups.listed(account === null ? [] : this.groupsOf(account), after, count);
   }
 
   /** `fronts`: a copy that later changes do not affect. */
@@ -175,7 +182,11 @@ export class Conversations {
   leave(group: Group, account: AccountId): void {
     if (!group.leave(this.#changes, account)) return;
     this.#groups.forgetOrder(group);
-    this.#keepOf(account, (own) => own !== group);
+    const own = this.#byAccount.get(account) ?? [];
+    // `filter` is too slow for an account that leaves thousands of groups in one entry.
+    const position = own.indexOf(group);
+    assert(position >= 0, 'a group is indexed for each member');
+    this.#setOwn(account, own.toSpliced(position, 1));
   }
 
   /** Deletes the group with its members and messages. */
@@ -254,7 +265,7 @@ export class Conversations {
         this.#changes.dropStream(conversation.id);
       }
     }
-    this.#keepOf(account, (own) => typeof own !== 'number');
+    this.#setOwn(account, [...this.groupsOf(account)]);
     this.#lobby.leave(this.#changes, account);
   }
 
@@ -312,10 +323,9 @@ export class Conversations {
       this.enter(this.#lobby, newMembership(account, 0, 0));
   }
 
-  #keepOf(account: AccountId, isKept: (own: Group | AccountId) => boolean): void {
-    const kept = this.#byAccount.get(account)?.filter(isKept) ?? [];
-    if (kept.length === 0) this.#byAccount.delete(account);
-    else this.#byAccount.set(account, kept);
+  #setOwn(account: AccountId, own: (Group | AccountId)[]): void {
+    if (own.length === 0) this.#byAccount.delete(account);
+    else this.#byAccount.set(account, own);
   }
 }
 

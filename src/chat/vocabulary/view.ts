@@ -79,8 +79,15 @@ export interface ChatView {
   conversation(id: ConversationId): ConversationView | undefined;
   /** Unordered. May be read over several turns; then it may also yield conversations that no longer exist. */
   conversationIds(): Iterable<ConversationId>;
-  /** Unordered; includes the lobby once it has messages. */
+  /**
+   * Unordered; includes the lobby once it has messages. A bot can have a direct conversation with everybody, and each is decoded when it is
+   * read: read them in slices.
+   */
   conversationsOf(account: AccountId): readonly ConversationView[];
+  /** Unordered. */
+  groupsOf(account: AccountId): readonly GroupView[];
+  /** The other ends of its direct conversations, unordered. Includes deleted accounts. */
+  partnersOf(account: AccountId): readonly AccountId[];
   directConversation(a: AccountId, b: AccountId): ConversationId;
   /** Undefined if nothing was ever amended. */
   amendmentsOf(conversation: ConversationId): AmendmentHead | undefined;

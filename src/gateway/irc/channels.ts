@@ -80,10 +80,7 @@ export class Channels {
   /** Brings every channel and its names up to date, as fast as the client reads. */
   async reconcileAll(): Promise<void> {
     const { view, budgets } = this.#network;
-    const groups = view
-      .conversationsOf(this.#account.id)
-      .filter((conversation) => conversation.kind === 'group');
-    groups.sort((a, b) => (a.name < b.name ? -1 : 1));
+    const groups = view.groupsOf(this.#account.id).toSorted((a, b) => (a.name < b.name ? -1 : 1));
     // Known channels first: a new group may have the name of one that is gone.
     for (const id of new Set([...this.#joined.keys(), lobby.id, ...groups.map((group) => group.id)])) {
       if (!(await this.#output.transport.drained())) return;

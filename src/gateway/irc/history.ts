@@ -1,5 +1,7 @@
 /** Positions and ranges of messages. The caller checks that the account may read the conversation. */
+
 import { groupMark, lobbyName } from '../../base/addresses.ts';
+import { flatMapInSlices } from '../../base/slices.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ConversationView } from '../../chat/vocabulary/view.ts';
 import type { MessageEntry } from '../../protocol/requests.ts';
@@ -78,10 +80,13 @@ export async function timeOf(
 export async function findReplayStart(network: Network, account: AccountId, cursor: number): Promise<number> {
   let start = cursor;
   let newest: number[] = [];
-  for (const conversation of network.view
-    .conversationsOf(account)
-    .toSorted((a, b) => b.lastIndex - a.lastIndex)) {
-    if (conversation.lastIndex <= start) continue;
+  const missed = await flatMapInSlices(
+    network.view.conversationsOf(account),
+    (conversation) => (conversation.lastIndex > cursor ? [{ conversation, at: conversation.lastIndex }] : []),
+    network.clock,
+  );
+  for (const { conversation, at } of missed.sort((a, b) => b.at - a.at)) {
+    if (at <= start) break;
     const range = {
       from: conversation.joinedBehind(account) + 1,
       to: conversation.lastSequence,

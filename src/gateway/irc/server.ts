@@ -198,8 +198,8 @@ export class IrcServer {
   /** Others who share a group with the account. Large groups do not count, as for joins and departures. */
   #neighboursOf({ id }: Account): ReadonlySet<User> {
     const neighbours = new Set<User>();
-    for (const group of this.#network.view.conversationsOf(id)) {
-      if (group.kind !== 'group' || group.memberCount > limits.noticeMembers) continue;
+    for (const group of this.#network.view.groupsOf(id)) {
+      if (group.memberCount > limits.noticeMembers) continue;
       for (const user of this.#users.ofGroup(group, (account) => account !== id))
         if (user.channels.has(group.id)) neighbours.add(user);
     }

@@ -38,7 +38,7 @@ export class NativeOutput implements Sink {
   #describedAuthor: AccountId | null = null;
 
   constructor(writer: FrameWriter, dependencies: NativeDependencies, connection: Connection) {
-    this.progress = new ReaderProgress(dependencies.view, dependencies.delivery.cursors);
+    this.progress = new ReaderProgress(dependencies.view, dependencies.delivery.cursors, dependencies.clock);
     this.#writer = writer;
     this.#dependencies = dependencies;
     this.#connection = connection;

@@ -353,7 +353,7 @@ export class NativeSession {
       return;
     }
     const { account } = identity;
-    if (after !== null) this.#output.progress.resumed(account, after);
+    if (after !== null) void this.#output.progress.resumed(account, after);
     const hints = new EventHints(view, this.#output);
     this.#subscription = new Subscription(delivery, {
       account,

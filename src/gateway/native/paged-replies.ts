@@ -5,6 +5,7 @@ import { encodeNative } from '../../protocol/native-codec.ts';
 import type { ListRequest } from '../../protocol/request-kinds.ts';
 import type { MessageEntry, Reply } from '../../protocol/requests.ts';
 import type { ConnectionContext } from '../connections/context.ts';
+import { pageItems } from '../reads/name-lists.ts';
 import { readRejection } from '../requests/replies.ts';
 import type { WaitForSlot } from '../requests/service.ts';
 import type { FrameWriter } from './frame-writer.ts';
@@ -43,6 +44,22 @@ export async function replyInPages(
   } catch (error) {
     logger.error({ cause: causeOf(error) }, 'a conversation cannot be read');
     finish(readRejection(error));
+  }
+}
+
+/** Writes all but the last page of a long list that was read whole, and returns the rest. Encoding it at once would hold up the node. */
+export async function withoutFirstPages(
+  { turn }: NativeDependencies,
+  { output }: Connection,
+  q: number,
+  reply: Reply,
+): Promise<Reply> {
+  if (reply.kind !== 'receipt' || reply.value.op !== 'conversations') return reply;
+  const { op, conversations } = reply.value;
+  for (let from = 0; ; from += pageItems) {
+    const page = { ...reply, value: { op, conversations: conversations.slice(from, from + pageItems) } };
+    if (from + pageItems >= conversations.length || !(await output.replyInPart(q, page))) return page;
+    await new Promise<void>((resolve) => turn(resolve));
   }
 }
 

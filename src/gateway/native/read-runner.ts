@@ -5,7 +5,7 @@ import type { QueryRequest } from '../../protocol/native.ts';
 import { isListRead } from '../../protocol/request-kinds.ts';
 import type { Reply } from '../../protocol/requests.ts';
 import type { NativeDependencies } from './native-dependencies.ts';
-import { type Connection, replyInPages } from './paged-replies.ts';
+import { type Connection, replyInPages, withoutFirstPages } from './paged-replies.ts';
 
 export const readsAtOnce = 16;
 /** These cost next to nothing, or wait for another server under a limit of their own. */
@@ -41,7 +41,14 @@ export class ReadRunner {
     };
     if (request.op === 'history' || isListRead(request))
       await replyInPages(this.#dependencies, this.#connection, request, waitForSlot, finish);
-    else finish(await this.#dependencies.service.execute(context, request, null, waitForSlot));
+    else {
+      const reply = await this.#dependencies.service.execute(context, request, null, waitForSlot);
+      finish(
+        request.op === 'conversations'
+          ? await withoutFirstPages(this.#dependencies, this.#connection, request.q, reply)
+          : reply,
+      );
+    }
     if (isRunning) this.#running.release();
   }
 

@@ -1,18 +1,24 @@
 /** Converts a native client's acknowledged log indexes and read marks to the delivery cursors of its account. */
 
+import type { Clock } from '../../base/clock.ts';
+import { flatMapInSlices } from '../../base/slices.ts';
 import type { AccountId, ConversationId } from '../../chat/vocabulary/types.ts';
-import type { ChatView } from '../../chat/vocabulary/view.ts';
+import type { ChatView, ConversationView } from '../../chat/vocabulary/view.ts';
 import type { Cursors } from '../../delivery/cursors.ts';
 import type { Push } from '../../delivery/ports.ts';
 
 export class ReaderProgress {
   readonly #view: ChatView;
   readonly #cursors: Cursors;
+  readonly #clock: Clock;
   readonly #acknowledgements = new Acknowledgements();
+  /** Of messages from before this connection, which may be found after newer ones were pushed. */
+  #earlier: Acknowledgements | null = null;
 
-  constructor(view: ChatView, cursors: Cursors) {
+  constructor(view: ChatView, cursors: Cursors, clock: Clock) {
     this.#view = view;
     this.#cursors = cursors;
+    this.#clock = clock;
   }
 
   pushed({ message }: Push): void {
@@ -22,20 +28,22 @@ export class ReaderProgress {
   /**
    * Remembers the conversations that a resuming client has received completely, so that its next acknowledgement moves their cursors too.
    */
-  resumed(account: AccountId, after: number): void {
-    const seen = this.#view
-      .conversationsOf(account)
-      .filter((one) => one.lastIndex <= after && one.delivered(account) < one.lastSequence)
-      .sort((a, b) => a.lastIndex - b.lastIndex);
-    for (const { id, lastIndex, lastSequence } of seen) {
-      this.#acknowledgements.note(lastIndex, id, lastSequence);
+  async resumed(account: AccountId, after: number): Promise<void> {
+    const seenIn = (one: ConversationView) => {
+      const { id, lastIndex, lastSequence } = one;
+      const isSeen = lastIndex <= after && one.includes(account) && one.delivered(account) < lastSequence;
+      return isSeen ? [{ id, lastIndex, lastSequence }] : [];
+    };
+    const seen = await flatMapInSlices(this.#view.conversationsOf(account), seenIn, this.#clock);
+    for (const { id, lastIndex, lastSequence } of seen.sort((a, b) => a.lastIndex - b.lastIndex)) {
+      this.#earlier ??= new Acknowledgements();
+      this.#earlier.note(lastIndex, id, lastSequence);
     }
   }
 
   acknowledged(account: AccountId, index: number): void {
-    for (const [conversation, sequence] of this.#acknowledgements.acknowledge(index)) {
-      this.#cursors.advance(account, conversation, sequence);
-    }
+    if (this.#earlier !== null) this.#advance(account, this.#earlier.acknowledge(index));
+    this.#advance(account, this.#acknowledgements.acknowledge(index));
   }
 
   /** Accepts a sequence above the last one: this node may lag behind, and `apply` ignores what does not exist. */
@@ -43,6 +51,10 @@ export class ReaderProgress {
     const conversation = this.#view.conversation(id);
     if (conversation?.includes(account) !== true || sequence <= conversation.read(account)) return;
     this.#cursors.markRead(account, id, sequence);
+  }
+
+  #advance(account: AccountId, reached: ReadonlyMap<ConversationId, number>): void {
+    for (const [conversation, sequence] of reached) this.#cursors.advance(account, conversation, sequence);
   }
 }
 

@@ -65,10 +65,8 @@ export class ConversationReads {
       return group === undefined || (joined && (account === null || !group.includes(account))) ? [] : [group];
     }
     if (!joined) return this.#view.groupsVisibleTo(account, after, count);
-    const own = account === null ? [] : this.#view.conversationsOf(account);
-    return own
-      .filter((each) => each.kind === 'group')
-      .sort((a, b) => (foldName(a.name) < foldName(b.name) ? -1 : 1));
+    const own = account === null ? [] : this.#view.groupsOf(account);
+    return own.toSorted((a, b) => (foldName(a.name) < foldName(b.name) ? -1 : 1));
   }
 
   /** Accounts outside a closed group learn that it exists, not who is in it. */
@@ -123,17 +121,20 @@ export class ConversationReads {
     return ageMs === null ? {} : { keepDays: Math.round(ageMs / dayMs) };
   }
 
-  /** The most recently used conversation comes first. `only`: the id of a single one. */
-  conversations(account: AccountId, only?: string): readonly ConversationEntry[] {
-    const own = this.#view.conversationsOf(account).filter(({ id }) => only === undefined || id === only);
-    own.sort((a, b) => b.lastIndex - a.lastIndex);
-    return own.map((conversation) => {
-      const { id, kind, firstSequence, lastSequence, lastIndex } = conversation;
-      const read = conversation.read(account);
-      let firstUnread = read + 1;
-      while (this.#view.threads.rootOf(id, firstUnread) !== undefined) firstUnread += 1;
-      const preferences = this.#view.preferences.of(account, id);
-      return {
+  /** None unless the account takes part in it. */
+  entryOfConversation(
+    account: AccountId,
+    conversation: ConversationView | undefined,
+  ): readonly ConversationEntry[] {
+    if (conversation?.includes(account) !== true) return [];
+    if (conversation.kind === 'lobby' && conversation.lastSequence === 0) return [];
+    const { id, kind, firstSequence, lastSequence, lastIndex } = conversation;
+    const read = conversation.read(account);
+    let firstUnread = read + 1;
+    while (this.#view.threads.rootOf(id, firstUnread) !== undefined) firstUnread += 1;
+    const preferences = this.#view.preferences.of(account, id);
+    return [
+      {
         conversation: id,
         kind,
         name: this.#addressOf(conversation, account),
@@ -151,8 +152,8 @@ export class ConversationReads {
         others: othersOf(conversation, account),
         ...this.#peopleOf(conversation, account),
         ...(preferences === undefined ? {} : { preferences }),
-      };
-    });
+      },
+    ];
   }
 
   #peopleOf(conversation: ConversationView, account: AccountId): Pick<ConversationEntry, 'people'> {

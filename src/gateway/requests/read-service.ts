@@ -3,13 +3,16 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
+import { sliceItems } from '../../base/slices.ts';
 import { TurnBudget } from '../../base/turn-budget.ts';
 import { TurnQueue } from '../../base/turn-queue.ts';
-import type { ChatView } from '../../chat/vocabulary/view.ts';
+import { lobbyId } from '../../chat/conversations/conversation.ts';
+import type { AccountId } from '../../chat/vocabulary/types.ts';
+import type { ChatView, ConversationView } from '../../chat/vocabulary/view.ts';
 import type { Watchers } from '../../delivery/watchers.ts';
 import type { ReadRequest } from '../../protocol/operations.ts';
 import { isListRead, type ListRequest } from '../../protocol/request-kinds.ts';
-import { joinLists, type Reply, type Success } from '../../protocol/requests.ts';
+import { type ConversationEntry, joinLists, type Reply, type Success } from '../../protocol/requests.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import type { ConnectionContext } from '../connections/context.ts';
 import { ConversationReads, type PresenceView } from '../reads/conversation-reads.ts';
@@ -119,6 +122,33 @@ export class ReadService {
     assert(false, 'a list has a last page');
   }
 
+  /** The most recently used comes first. `only`: the id of a single one. */
+  async #conversations(
+    context: ConnectionContext,
+    account: AccountId,
+    only?: string,
+  ): Promise<readonly ConversationEntry[]> {
+    const { view } = this.#options;
+    const entryOf = (conversation?: ConversationView) =>
+      this.#reads.entryOfConversation(account, conversation);
+    if (only !== undefined) return entryOf(view.conversation(only));
+    const ofPartner = (other: AccountId) =>
+      entryOf(view.conversation(view.directConversation(account, other)));
+    const partners = view.partnersOf(account);
+    const slices: ConversationEntry[][] = [];
+    for (let from = 0; from < partners.length; from += sliceItems) {
+      const slice = partners.slice(from, from + sliceItems);
+      slices.push(await this.#budget.run(context, () => slice.flatMap(ofPartner)));
+    }
+    // Groups are read last and at once: clients take a missing one as left.
+    return await this.#budget.run(context, () =>
+      [...view.groupsOf(account), view.conversation(lobbyId)]
+        .flatMap(entryOf)
+        .concat(...slices)
+        .sort((a, b) => b.lastIndex - a.lastIndex),
+    );
+  }
+
   async #readOwn(
     context: ConnectionContext,
     account: number,
@@ -129,9 +159,7 @@ export class ReadService {
       case 'conversations':
         return {
           op: 'conversations',
-          conversations: await this.#budget.run(context, () =>
-            this.#reads.conversations(account, request.conversation),
-          ),
+          conversations: await this.#conversations(context, account, request.conversation),
         };
       case 'tokens':
         return tokens.list(account);

@@ -33,9 +33,9 @@ export function hashError(passwordHash: string | null): RejectionCode | null {
 /** Why the account cannot join another group; null if it can. */
 export function joinError(tables: Tables, account: Account): RejectionCode | null {
   const groups = tables.conversations
-    .of(account.id)
-    .filter((each) => each.kind === 'group' && each.visibility !== 'unnamed').length;
-  return groups >= limits.groupsPerAccount ? 'TOO_MANY_GROUPS' : null;
+    .groupsOf(account.id)
+    .filter(({ visibility }) => visibility !== 'unnamed');
+  return groups.length >= limits.groupsPerAccount ? 'TOO_MANY_GROUPS' : null;
 }
 
 export function hasMostGroups({ entry, tables }: Context): boolean {

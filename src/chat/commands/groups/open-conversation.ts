@@ -41,9 +41,7 @@ export const openConversation = command({
 });
 
 function unnamedOf({ tables }: Context, { id }: Account): readonly Group[] {
-  return tables.conversations
-    .of(id)
-    .filter((each): each is Group => each.kind === 'group' && each.visibility === 'unnamed');
+  return tables.conversations.groupsOf(id).filter(({ visibility }) => visibility === 'unnamed');
 }
 
 /** A free name, by which line dialects and IRC address the group. */

@@ -38,10 +38,7 @@ export const listCommands: Commands = {
 };
 
 export function sharedGroups({ network, account }: User, other: NamedAccount): readonly GroupView[] {
-  return network.view
-    .conversationsOf(other.id)
-    .filter((conversation) => conversation.kind === 'group')
-    .filter((group) => group.includes(account.id));
+  return network.view.groupsOf(other.id).filter((group) => group.includes(account.id));
 }
 
 function* memberLines(user: User, target: string): Generator<Outgoing> {
