@@ -132,19 +132,18 @@ export class ReadService {
     const entryOf = (conversation?: ConversationView) =>
       this.#reads.entryOfConversation(account, conversation);
     if (only !== undefined) return entryOf(view.conversation(only));
-    const ofPartner = (other: AccountId) =>
-      entryOf(view.conversation(view.directConversation(account, other)));
-    const partners = view.partnersOf(account);
-    const slices: ConversationEntry[][] = [];
-    for (let from = 0; from < partners.length; from += sliceItems) {
-      const slice = partners.slice(from, from + sliceItems);
-      slices.push(await this.#budget.run(context, () => slice.flatMap(ofPartner)));
+    const directWith = (other: AccountId) => view.conversation(view.directConversation(account, other));
+    const earlier: ConversationEntry[] = [];
+    const partners = [...view.partnersOf(account)];
+    while (partners.length > sliceItems) {
+      const slice = partners.splice(-sliceItems);
+      await this.#budget.run(context, () => earlier.push(...slice.map(directWith).flatMap(entryOf)));
     }
-    // Groups are read last and at once: clients take a missing one as left.
+    // No event comes between these and the reply. Clients take a missing group as left.
     return await this.#budget.run(context, () =>
-      [...view.groupsOf(account), view.conversation(lobbyId)]
+      [...view.groupsOf(account), view.conversation(lobbyId), ...partners.map(directWith)]
         .flatMap(entryOf)
-        .concat(...slices)
+        .concat(earlier)
         .sort((a, b) => b.lastIndex - a.lastIndex),
     );
   }
