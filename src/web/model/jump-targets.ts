@@ -3,6 +3,7 @@
 import { foldText } from '../../base/name-match.ts';
 import type { GroupEntry } from '../../protocol/requests.ts';
 import {
+  addressOrId,
   type Conversations,
   isPersonal,
   lobbyAddress,
@@ -42,7 +43,8 @@ export function findTargets(question: JumpQuery): readonly JumpTarget[] {
   for (const conversation of sortConversations(conversations)) {
     const { name, people: others } = conversation;
     if (text.startsWith(isPersonal(conversation) ? '#' : '@')) continue;
-    if (fits(titleOf(name)) || (others ?? [name]).some(fits)) open(name, unreadCount(conversation));
+    const address = addressOrId(conversation);
+    if (fits(titleOf(address)) || (others ?? [name]).some(fits)) open(address, unreadCount(conversation));
   }
   if (!text.startsWith('#')) {
     for (const { name, displayName = '' } of people.values()) {

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect } from 'preact/hooks';
 import { shownUnread } from '../model/attention.ts';
-import { lobbyAddress } from '../model/conversations.ts';
+import { addressOrId, lobbyAddress } from '../model/conversations.ts';
 import { isCharacter } from '../model/keys.ts';
 import { addressFor, hashOf, routeIn } from '../model/route.ts';
 import { listSections } from '../model/sections.ts';
@@ -147,7 +147,7 @@ function openAdjacentConversation(app: App, step: number, isUnread: boolean): vo
     const start = at < 0 && step < 0 ? all.length : at;
     const next = all[(start + step * tried + all.length * 2) % all.length];
     if (next === undefined || (isUnread && shownUnread(next) === 0)) continue;
-    openConversation(app, next.name);
+    openConversation(app, addressOrId(next));
     return;
   }
 }

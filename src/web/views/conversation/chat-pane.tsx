@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { selectOpen } from '../../model/app-state.ts';
-import type { Conversation } from '../../model/conversations.ts';
+import { addressOrId, type Conversation } from '../../model/conversations.ts';
 import { addressFor } from '../../model/route.ts';
 import type { OpenThread } from '../../model/threads.ts';
 import { findFollowed } from '../../model/threads.ts';
@@ -80,7 +80,7 @@ function ThreadColumn({
         <IconButton
           icon="close"
           label={texts.threads.close}
-          onClick={() => openConversation(app, conversation.name)}
+          onClick={() => openConversation(app, addressOrId(conversation))}
         />
       </header>
       {state === 'failed' && <LoadFailure onRetry={() => void app.chat.threads.open(conversation, root)} />}

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Conversation } from '../../model/conversations.ts';
+import { addressOrId, type Conversation } from '../../model/conversations.ts';
 import { isComposing } from '../../model/keys.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
 import type { Row } from '../../model/timeline.ts';
@@ -24,7 +24,8 @@ interface Props {
 export function MessageColumn({ conversation, thread, children }: Props): JSX.Element {
   const context = useViewContext();
   const { app, texts } = context;
-  const { id, name } = conversation;
+  const { id } = conversation;
+  const address = addressOrId(conversation);
   const me = useSelect((state) => state.me);
   const isConnected = useSelect((state) => state.node !== null);
   const isLoading = useSelect((state) =>
@@ -51,7 +52,7 @@ export function MessageColumn({ conversation, thread, children }: Props): JSX.El
   const handleKey = (event: KeyboardEvent): void => {
     if (event.key !== 'Escape' || event.defaultPrevented || isComposing(event)) return;
     if (thread === null) showNewest();
-    else openConversation(app, name);
+    else openConversation(app, address);
   };
   return (
     <section
@@ -67,7 +68,7 @@ export function MessageColumn({ conversation, thread, children }: Props): JSX.El
     >
       {children}
       <Feed
-        key={`${name} ${isListLoaded} ${reopenings}`}
+        key={`${address} ${isListLoaded} ${reopenings}`}
         context={context}
         conversation={conversation}
         thread={thread}

@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { isGroupAddress } from '../../../base/addresses.ts';
 import type { Conversation } from '../../model/conversations.ts';
-import { newConversation } from '../../model/conversations.ts';
+import { addressOrId, newConversation } from '../../model/conversations.ts';
 import type { JumpTarget } from '../../model/jump-targets.ts';
 import { findTargets } from '../../model/jump-targets.ts';
 import { openConversation, useClose, useSelect, useViewContext } from '../context.ts';
@@ -27,7 +27,7 @@ export function JumpDialog({ text: first }: { readonly text: string }): JSX.Elem
   const me = useSelect((state) => state.me);
   useEffect(() => void app.chat.groups.listAll(), []);
   useEffect(() => void app.chat.people.find(text), [text]);
-  const byAddress = new Map([...conversations.values()].map((each) => [each.name, each]));
+  const byAddress = new Map([...conversations.values()].map((each) => [addressOrId(each), each]));
   const conversationAt = (address: string): Conversation =>
     byAddress.get(address) ?? newConversation(address);
   const toOption = (target: JumpTarget): PickerOption => {
@@ -43,7 +43,7 @@ export function JumpDialog({ text: first }: { readonly text: string }): JSX.Elem
                   <bdi class="line-text">{target.title}</bdi>
                 </>
               ) : (
-                <PersonLine name={target.address} />
+                <PersonLine name={conversationAt(target.address).name} />
               )}
               <UnreadBadge count={target.unread} />
             </>

@@ -127,7 +127,7 @@ function Digest({ conversation, root, unread, load, onRead }: DigestProps): JSX.
   useEffect(() => {
     if (unread > 0) void reload();
   }, [unread]);
-  const route: Route = { kind: 'conversation', address: conversation.name, thread: root?.sequence };
+  const route: Route = { kind: 'conversation', address: addressOrId(conversation), thread: root?.sequence };
   const title =
     root === undefined
       ? bareTitleOf(conversation, context)

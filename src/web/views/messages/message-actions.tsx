@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import type { MessageEntry } from '../../../protocol/requests.ts';
 import { hasReacted, mayDelete, mayEdit } from '../../model/amendments.ts';
 import { selectCanModerate } from '../../model/app-state.ts';
+import { addressOrId } from '../../model/conversations.ts';
 import { hashOf, routeToMessage } from '../../model/route.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
 import { copyText } from '../../platform/copy-text.ts';
@@ -108,7 +109,8 @@ export function actionsOn(context: ViewContext, { message, thread }: Props): rea
 }
 
 export function openThread(app: App, root: MessageEntry): void {
-  const address = app.store.state.conversations.get(root.conversation)?.name ?? root.conversation;
+  const known = app.store.state.conversations.get(root.conversation);
+  const address = known === undefined ? root.conversation : addressOrId(known);
   navigate(app, { kind: 'conversation', address, thread: root.sequence });
 }
 

@@ -1,0 +1,64 @@
+/** The conversations of somebody who has been in the team for years. */
+import t from 'tap';
+import { connect } from '../../src/client/index.ts';
+import { until } from '../harness/until.ts';
+import { inBrowser, screenMs } from './support/browser-cluster.ts';
+import { password } from './support/person.ts';
+import { registerOn } from './support/steps.ts';
+
+await inBrowser({ label: 'conversations' }, async (env) => {
+  t.test('page: tells conversations with deleted accounts apart, however they are opened', async (t) => {
+    const { page, errors } = await registerOn(env, 'ann', 1);
+    for (const name of ['bob', 'cy']) {
+      const client = connect({ nodes: env.cluster.httpAddresses });
+      t.teardown(() => client.close());
+      await client.register(name, password);
+      await client.login(name, password);
+      await client.send('ann', `farewell from ${name}`);
+      t.equal((await client.ask({ op: 'delete', user: name })).kind, 'receipt');
+    }
+    await page.reload();
+    const links = page.getByRole('navigation').getByRole('link', { name: /deleted account/ });
+    await until('both are listed', screenMs, async () => (await links.count()) === 2);
+    const shown = page.getByRole('region', { name: 'Conversation' }).getByText(/farewell/);
+    const thread = page.getByRole('region', { name: 'Thread' });
+    const isOpen = async (name: string, how: string) => {
+      await thread.waitFor({ state: 'detached' });
+      t.equal(await shown.textContent(), `farewell from ${name}`, how);
+    };
+
+    for (const name of ['bob', 'cy']) {
+      await page.keyboard.press('Alt+Shift+U');
+      await page
+        .locator('.digest')
+        .filter({ hasText: `from ${name}` })
+        .getByRole('link')
+        .click();
+      await isOpen(name, 'from the page of unread messages');
+    }
+    for (const [key, name] of [
+      ['Alt+ArrowDown', 'bob'],
+      ['Alt+ArrowUp', 'cy'],
+    ] as const) {
+      await page.keyboard.press(key);
+      await isOpen(name, key);
+    }
+    for (const [at, name] of ['cy', 'bob'].entries()) {
+      await page.keyboard.press('Control+k');
+      await page.keyboard.type('deleted');
+      await page.getByRole('option').nth(at).click();
+      await isOpen(name, 'from the jump dialog');
+      for (const close of [
+        () => thread.getByRole('button', { name: 'Close thread' }).click(),
+        () => thread.getByRole('button', { name: 'Close thread' }).press('Escape'),
+      ]) {
+        await page.keyboard.press('Control+ArrowUp');
+        await page.keyboard.press('t');
+        await thread.getByText(`farewell from ${name}`).waitFor();
+        await close();
+        await isOpen(name, 'after its thread');
+      }
+    }
+    t.same(errors, []);
+  });
+});
