@@ -15,8 +15,12 @@ import { isUnsupported } from './unsupported.ts';
 const refreshMs = 10_000;
 /** For each connection of a crowded node, a refresh comes up to this much later. */
 const perConnectionMs = 4;
-/** On a crowded node, one of so many refreshes is of the whole list. It only repairs missed events, and nearly every page has something unread. */
+/**
+ * On a crowded node or with a long list, one of so many refreshes is of the whole list. It only repairs missed events, and nearly every page
+ * has something unread.
+ */
 export const refreshesPerList = 20;
+export const longListConversations = 250;
 
 export interface ListRefresherOptions extends Pick<SessionPorts, 'clock' | 'random'> {
   readonly client: Pick<Client, 'ask' | 'crowd'>;
@@ -55,8 +59,8 @@ export class ListRefresher {
     const { client, store, reader } = this.#options;
     if (store.state.node === null) return;
     this.#refreshes += 1;
-    if (client.crowd === 0 || !store.state.isListLoaded || this.#refreshes % refreshesPerList === 0)
-      reader.refresh();
+    const isCheap = client.crowd === 0 && store.state.conversations.size < longListConversations;
+    if (isCheap || !store.state.isListLoaded || this.#refreshes % refreshesPerList === 0) reader.refresh();
     else if (reader.awaitedGroup !== null) this.#reloadProgress(reader.awaitedGroup);
   }
 

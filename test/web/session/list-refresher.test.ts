@@ -3,7 +3,11 @@ import { seededRandom } from '../../../src/base/prng.ts';
 import type { ClientEvent, EventListener } from '../../../src/client/types.ts';
 import { type AppState, defaultSettings, initialState } from '../../../src/web/model/app-state.ts';
 import { mergeList } from '../../../src/web/model/conversations.ts';
-import { ListRefresher, refreshesPerList } from '../../../src/web/session/list-refresher.ts';
+import {
+  ListRefresher,
+  longListConversations,
+  refreshesPerList,
+} from '../../../src/web/session/list-refresher.ts';
 import { Store } from '../../../src/web/session/store.ts';
 import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
 import { entry } from '../model/samples.ts';
@@ -11,7 +15,7 @@ import { entry } from '../model/samples.ts';
 const team = entry({ conversation: 'g:1', kind: 'group', name: '#team', others: null });
 const others = { delivered: 3, read: 2 };
 
-function openPage({ crowd = 0, isOld = false, awaitedGroup = null as string | null }) {
+function openPage({ crowd = 0, isOld = false, directs = 0, awaitedGroup = null as string | null }) {
   const asked: string[] = [];
   const listeners: EventListener[] = [];
   const ask = async ({ conversation }: { conversation: string }) => {
@@ -20,7 +24,11 @@ function openPage({ crowd = 0, isOld = false, awaitedGroup = null as string | nu
       ? { kind: 'rejection', code: 'BAD_REQUEST' }
       : { kind: 'receipt', value: { conversations: [{ others }] } };
   };
-  const conversations = mergeList(new Map(), [team, { ...team, conversation: 'g:2', people: ['bob'] }]);
+  const conversations = mergeList(new Map(), [
+    team,
+    { ...team, conversation: 'g:2', people: ['bob'] },
+    ...Array.from({ length: directs }, (_, at) => entry({ conversation: `d:1:${at}` })),
+  ]);
   const store = new Store<AppState>({
     ...initialState(defaultSettings),
     me: 'ann',
@@ -58,14 +66,18 @@ t.test('list: another member of a named group changes only its read progress', a
   t.equal(await openPage({ isOld: true }).tell({ kind: 'joined', user: 'bob' }), 'g:1,list');
 });
 
-t.test('list: on a crowded node, most refreshes are of the awaited group, or of nothing', async (t) => {
-  for (const [options, expected] of [
-    [{}, Array(refreshesPerList).fill('list')],
-    [{ crowd: 1 }, ['list']],
-    [{ crowd: 1, awaitedGroup: 'g:1' }, [...Array(refreshesPerList - 1).fill('g:1'), 'list']],
-  ] as const) {
-    const { clock, asked } = openPage(options);
-    for (let times = 0; times < refreshesPerList; times++) await clock.advance(10_010);
-    t.same(asked, expected, JSON.stringify(options));
-  }
-});
+t.test(
+  'list: on a crowded node or with a long list, most refreshes are of the awaited group, or of nothing',
+  async (t) => {
+    for (const [options, expected] of [
+      [{}, Array(refreshesPerList).fill('list')],
+      [{ crowd: 1 }, ['list']],
+      [{ directs: longListConversations }, ['list']],
+      [{ crowd: 1, awaitedGroup: 'g:1' }, [...Array(refreshesPerList - 1).fill('g:1'), 'list']],
+    ] as const) {
+      const { clock, asked } = openPage(options);
+      for (let times = 0; times < refreshesPerList; times++) await clock.advance(10_010);
+      t.same(asked, expected, JSON.stringify(options));
+    }
+  },
+);
