@@ -1,12 +1,36 @@
 /** The conversations of somebody who has been in the team for years. */
 import t from 'tap';
+import { populate } from '../../scripts/support/bench/population.ts';
 import { connect } from '../../src/client/index.ts';
+import { peoplePerStep } from '../../src/web/model/sections.ts';
 import { until } from '../harness/until.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
 import { password } from './support/person.ts';
-import { registerOn } from './support/steps.ts';
+import { jumpTo, registerOn } from './support/steps.ts';
 
 await inBrowser({ label: 'conversations' }, async (env) => {
+  t.test('page: lists the latest people, and older ones on demand', async (t) => {
+    const accounts = peoplePerStep + 20;
+    await populate(env.cluster, { accounts, sessions: 0, messages: 0, messageBytes: 0 });
+    const { page, errors } = await registerOn(env, 'dan', 1);
+    const client = connect({ nodes: env.cluster.httpAddresses, keepsOrder: true });
+    t.teardown(() => client.close());
+    await client.login('dan', password);
+    await Promise.all(Array.from({ length: accounts }, (_, at) => client.send(`person${at}`, 'hello')));
+    const list = page.getByRole('list', { name: 'People' });
+    const rowOf = (at: number) => list.getByText(`person${at}`, { exact: true });
+    await rowOf(accounts - 1).waitFor();
+    t.equal(await list.getByRole('link').count(), peoplePerStep);
+    t.equal(await rowOf(0).count(), 0);
+    await jumpTo(page, 'person0');
+    await rowOf(0).waitFor();
+    const older = page.getByRole('button', { name: 'Show older conversations' });
+    await older.press('Enter');
+    await older.waitFor({ state: 'detached' });
+    t.equal(await list.getByRole('link').count(), accounts);
+    t.same(errors, []);
+  });
+
   t.test('page: tells conversations with deleted accounts apart, however they are opened', async (t) => {
     const { page, errors } = await registerOn(env, 'ann', 1);
     for (const name of ['bob', 'cy']) {

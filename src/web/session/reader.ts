@@ -347,7 +347,10 @@ export class Reader {
   }
 
   #updateWindow(id: string, change: (window: MessageWindow) => MessageWindow): void {
-    this.#updateConversation(id, (known) => ({ ...known, window: change(known.window) }));
+    this.#updateConversation(id, (known) => {
+      const window = change(known.window);
+      return window === known.window ? known : { ...known, window };
+    });
   }
 
   #updateConversation(id: string, change: (known: Conversation) => Conversation): void {

@@ -6,7 +6,7 @@ import {
   newConversation,
   type Preferences,
 } from '../../../src/web/model/conversations.ts';
-import { listSections } from '../../../src/web/model/sections.ts';
+import { listSections, type SectionView, shownRows } from '../../../src/web/model/sections.ts';
 import { entry } from './samples.ts';
 
 function listOf(chosen: Readonly<Record<string, Partial<Preferences>>>) {
@@ -33,6 +33,21 @@ t.test('sections: favourites, own sections, groups by name, people by their late
     );
   t.same(shown(null), ['favourites: #d', 'custom:Work #c', 'groups: #lobby,#a2,#a10', 'people: cy,bob']);
   t.equal(shown('dan').at(-1), 'people: dan,cy,bob', 'a hidden conversation is listed while it is open');
+});
+
+t.test('sections: of people, the latest are shown, the open one, and as many unread ones', async (t) => {
+  const muted = { notify: 'none' } as const;
+  const list = listOf({ '#x': muted, '#y': {}, g: {}, f: muted, e: {}, d: {}, c: muted, b: {}, a: muted });
+  const shown = (view: Partial<SectionView>) =>
+    listSections(list, null).map((section) =>
+      shownRows(section, { openId: null, isCollapsed: false, latest: 2, ...view })
+        .map(({ name }) => name)
+        .join(),
+    );
+  t.same(shown({}), ['#lobby,#x,#y', 'a,b,d,e']);
+  t.same(shown({ openId: 'f' }), ['#lobby,#x,#y', 'a,b,d,e,f']);
+  t.same(shown({ latest: 7 }), ['#lobby,#x,#y', 'a,b,c,d,e,f,g']);
+  t.same(shown({ isCollapsed: true, openId: 'c' }), ['#y', 'b,c,d']);
 });
 
 t.test('attention: preferences decide what notifies and what counts as unread', async (t) => {

@@ -26,6 +26,7 @@ export const conversationsTexts: typeof english.conversationsTexts = {
     muted: 'stummgeschaltet',
     favourites: 'Favoriten',
     browse: 'Gruppen entdecken',
+    older: 'Ältere Unterhaltungen zeigen',
     onlyYou: 'Nur du',
   },
   jump: {

@@ -24,6 +24,7 @@ export const conversationsTexts = {
     muted: 'muted',
     favourites: 'Favourites',
     browse: 'Browse groups',
+    older: 'Show older conversations',
     onlyYou: 'Only you',
   },
   jump: {

@@ -32,9 +32,10 @@ export function UnreadPage(): JSX.Element {
   const conversations = listUnread(useSelect((state) => state.conversations));
   const threads = useSelect((state) => state.followedThreads).filter(({ unread }) => unread > 0);
   // New messages must not move what the user is reading.
-  const order = useRef<readonly string[]>([]);
-  order.current = [...new Set([...order.current, ...conversations.map(({ id }) => id)])];
-  const shown = conversations.toSorted((a, b) => order.current.indexOf(a.id) - order.current.indexOf(b.id));
+  const order = useRef(new Set<string>()).current;
+  const byId = new Map(conversations.map((each) => [each.id, each]));
+  for (const id of byId.keys()) order.add(id);
+  const shown = [...order].flatMap((id) => byId.get(id) ?? []);
   const markAll = (): void => {
     for (const conversation of conversations) app.chat.organizer.markRead(conversation);
     for (const thread of threads) markThreadRead(context, thread);

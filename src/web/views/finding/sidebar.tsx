@@ -1,7 +1,7 @@
 /** The list of conversations, and buttons for search, overviews, account and settings. */
 
 import type { JSX } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import type { Dialog } from '../../model/app-state.ts';
 import {
   countUnread,
@@ -16,7 +16,7 @@ import { personOf } from '../../model/directory.ts';
 import type { Overview } from '../../model/route.ts';
 import { addressFor, hashOf } from '../../model/route.ts';
 import type { Section } from '../../model/sections.ts';
-import { listSections } from '../../model/sections.ts';
+import { listSections, peoplePerStep, shownRows } from '../../model/sections.ts';
 import { NotificationOffer } from '../account/notification-settings.tsx';
 import { useSelect, useTexts, useViewContext } from '../context.ts';
 import { Avatar, ConversationIcon, Glyph, StatusEmoji } from '../controls/avatar.tsx';
@@ -86,24 +86,27 @@ function OverviewLink({
 }
 
 function ListSection({
-  section: { key, kind, name, conversations },
+  section,
   openId,
 }: {
   readonly section: Section;
   readonly openId: string | null;
 }): JSX.Element {
   const { app, texts } = useViewContext();
+  const { key, kind, name, conversations } = section;
+  const [latest, setLatest] = useState(peoplePerStep);
   const collapsed = useSelect((state) => state.settings.collapsed);
   const isCollapsed = collapsed.includes(key);
+  const rows = shownRows(section, { openId, isCollapsed, latest });
   const title = kind === 'custom' ? name : texts.list[kind];
   const toggle = (): void =>
     app.settings.choose({
       collapsed: isCollapsed ? collapsed.filter((other) => other !== key) : [...collapsed, key],
     });
   const show = (dialog: Dialog) => () => app.showDialog(dialog);
-  const action = (icon: IconName, label: string, dialog: Dialog) =>
+  const action = (icon: IconName, label: string, run: () => void) =>
     !isCollapsed && (
-      <button type="button" class="conversation list-action" onClick={show(dialog)}>
+      <button type="button" class="conversation list-action" onClick={run}>
         <Glyph icon={icon} />
         {label}
       </button>
@@ -129,14 +132,14 @@ function ListSection({
         )}
       </div>
       <ul aria-label={title}>
-        {conversations
-          .filter((each) => !isCollapsed || each.id === openId || shownUnread(each) > 0)
-          .map((each) => (
-            <ConversationItem key={each.id} conversation={each} isOpen={each.id === openId} />
-          ))}
+        {rows.map((each) => (
+          <ConversationItem key={each.id} conversation={each} isOpen={each.id === openId} />
+        ))}
       </ul>
-      {kind === 'groups' && action('search', texts.list.browse, { kind: 'jump', text: '#' })}
-      {kind === 'people' && action('invite', texts.invite.title, { kind: 'invite' })}
+      {rows.length < conversations.length &&
+        action('more', texts.list.older, () => setLatest(latest + peoplePerStep))}
+      {kind === 'groups' && action('search', texts.list.browse, show({ kind: 'jump', text: '#' }))}
+      {kind === 'people' && action('invite', texts.invite.title, show({ kind: 'invite' }))}
     </div>
   );
 }
