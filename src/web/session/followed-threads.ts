@@ -1,4 +1,7 @@
-/** Keeps the list of followed threads up to date. A node reads each listed thread from its disk, so an event loads only its own thread. */
+/**
+ * Keeps the list of followed threads up to date: the latest ones, and the open one however old it is. A node reads each listed thread from
+ * its disk, so an event loads only its own thread.
+ */
 
 import { limits } from '../../base/limits.ts';
 import type { Client } from '../../client/client.ts';
@@ -34,13 +37,37 @@ export class FollowedThreads {
     return this.#loads.run();
   }
 
+  /** Call when a thread is opened. */
+  async includeOpen(): Promise<void> {
+    const root = this.#unlistedOpenRoot;
+    if (root !== null) await this.reload(root);
+  }
+
+  /** Null if the list tells whether the user follows the open thread. */
+  get #unlistedOpenRoot(): MessagePlace | null {
+    const { thread, followedThreads } = this.#store.state;
+    if (thread === null || followedThreads.length < maxListed || this.#openAmong(followedThreads) !== null)
+      return null;
+    return { conversation: thread.conversation, sequence: thread.root };
+  }
+
+  #openAmong(threads: readonly FollowedThread[]): FollowedThread | null {
+    const { thread } = this.#store.state;
+    return thread === null ? null : findFollowed(threads, thread.conversation, thread.root);
+  }
+
   async #load(): Promise<void> {
     const roots = this.#outdated;
     this.#outdated = new Map();
     if (roots !== null && roots.size <= maxSingleLoads && (await this.#loadSome([...roots.values()]))) return;
     const outcome = await this.#client.ask({ op: 'threads' });
-    if (outcome.kind === 'receipt') this.#store.set({ followedThreads: outcome.value.threads });
-    else this.#outdated = null;
+    if (outcome.kind !== 'receipt') {
+      this.#outdated = null;
+      return;
+    }
+    this.#store.set({ followedThreads: outcome.value.threads });
+    const open = this.#unlistedOpenRoot;
+    if (open !== null) await this.#loadSome([open]);
   }
 
   /** False if a request failed, as on a node that is too old to answer for one thread, or if an unknown thread may move up into the list. */
@@ -56,7 +83,9 @@ export class FollowedThreads {
     const last = known[maxListed - 1];
     const listed = threads.filter((thread) => last === undefined || newestFirst(thread, last) <= 0);
     if (last !== undefined && listed.length < maxListed) return false;
-    this.#store.set({ followedThreads: listed.sort(newestFirst).slice(0, maxListed) });
+    const latest = listed.sort(newestFirst).slice(0, maxListed);
+    const open = this.#openAmong(threads);
+    this.#store.set({ followedThreads: open === null || latest.includes(open) ? latest : [...latest, open] });
     return true;
   }
 

@@ -61,7 +61,8 @@ export class ThreadReader {
         marker,
       },
     });
-    await this.#loadOpen();
+    await Promise.all([this.#loadOpen(), this.#followed.includeOpen()]);
+    void this.#readMark.run();
   }
 
   #reloadOpen(): void {

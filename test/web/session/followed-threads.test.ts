@@ -31,6 +31,10 @@ async function openPage() {
     node,
     asked,
     reload: (sequence: number) => followed.reload({ conversation, sequence }),
+    open(root: number) {
+      store.set({ thread: { conversation, root, messages: [], state: 'loaded', marker: null } });
+      return followed.includeOpen();
+    },
     shown: () => store.state.followedThreads.map(({ root }) => root.sequence),
     async tell(event: object) {
       for (const listener of listeners) listener({ conversation, ...event } as ClientEvent);
@@ -61,6 +65,30 @@ t.test('threads: a full list that loses one gets the next, but needs no reload o
   node.roots = node.roots.filter((root) => root !== 50);
   await reload(50);
   t.same(shown(), node.roots.slice(-100).reverse());
+});
+
+t.test('threads: the open one is listed while it is followed, however old it is', async (t) => {
+  const { node, asked, open, reload, shown, tell } = await openPage();
+  await open(7);
+  t.same(asked, [], 'a short list is complete');
+  node.roots = Array.from({ length: 110 }, (_, at) => at + 1);
+  const older = () => shown().slice(100);
+  await tell({ ev: 'skipped' });
+  t.same(older(), [7], 'after a reload of all');
+  await open(3);
+  t.same(older(), [3]);
+  for (const [sequence, expected] of [
+    [0, []],
+    [3, [3]],
+  ] as const) {
+    node.roots[2] = sequence;
+    await reload(3);
+    t.same(older(), expected);
+  }
+  await open(11);
+  node.roots.push(111);
+  await reload(111);
+  t.same(shown(), node.roots.slice(-101).reverse(), 'when it leaves the latest');
 });
 
 t.test('threads: all are loaded when the user joins or leaves a group, not when others do', async (t) => {
