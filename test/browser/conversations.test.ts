@@ -2,6 +2,7 @@
 import t from 'tap';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { connect } from '../../src/client/index.ts';
+import { hashOf } from '../../src/web/model/route.ts';
 import { peoplePerStep } from '../../src/web/model/sections.ts';
 import { until } from '../harness/until.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
@@ -28,6 +29,30 @@ await inBrowser({ label: 'conversations' }, async (env) => {
     await older.press('Enter');
     await older.waitFor({ state: 'detached' });
     t.equal(await list.getByRole('link').count(), accounts);
+    t.same(errors, []);
+  });
+
+  t.test('page: shows unread threads in steps, and knows that an old one is followed', async (t) => {
+    const { page, errors } = await registerOn(env, 'eve', 1);
+    const client = connect({ nodes: env.cluster.httpAddresses, keepsOrder: true });
+    t.teardown(() => client.close());
+    await client.register('fay', password);
+    await client.login('fay', password);
+    const roots = Array.from({ length: 101 }, (_, at) => at + 1);
+    await Promise.all(roots.map((root) => client.send('eve', `root ${root}`)));
+    await Promise.all(
+      roots.map((thread) => client.ask({ op: 'send', to: 'eve', text: `reply ${thread}`, thread })),
+    );
+    await page.keyboard.press('Alt+Shift+H');
+    await page.getByRole('main').getByText('reply 101').waitFor();
+    t.equal(await page.locator('.digest').count(), 20);
+    await page.getByRole('button', { name: 'Show more' }).click();
+    await page.getByRole('main').getByText('reply 62').waitFor();
+
+    await page.goto(env.url(1, `/${hashOf({ kind: 'conversation', address: 'fay', thread: 1 })}`));
+    const thread = page.getByRole('region', { name: 'Thread' });
+    for (const name of ['Unfollow', 'Follow', 'Unfollow'])
+      await thread.getByRole('button', { name, exact: true }).click();
     t.same(errors, []);
   });
 

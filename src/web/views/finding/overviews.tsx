@@ -56,19 +56,30 @@ export function UnreadPage(): JSX.Element {
 }
 
 export function ThreadsPage(): JSX.Element {
+  const texts = useTexts();
   const threads = useSelect((state) => state.followedThreads);
-  return <OverviewFrame kind="threads" icon="thread" digests={threads.map(threadDigest)} />;
+  const [unreadShown, setUnreadShown] = useState(maxUnreadShown);
+  // Each unread thread loads and renders its replies.
+  const firstHidden = threads.filter(({ unread }) => unread > 0)[unreadShown];
+  const shown = firstHidden === undefined ? threads : threads.slice(0, threads.indexOf(firstHidden));
+  const more = firstHidden !== undefined && (
+    <button type="button" onClick={() => setUnreadShown(unreadShown + maxUnreadShown)}>
+      {texts.search.more}
+    </button>
+  );
+  return <OverviewFrame kind="threads" icon="thread" digests={shown.map(threadDigest)} footer={more} />;
 }
 
 interface FrameProps {
   readonly kind: Overview;
   readonly icon: IconName;
   readonly digests: readonly JSX.Element[];
+  readonly footer?: ComponentChildren;
   /** Buttons of the header. */
   readonly children?: ComponentChildren;
 }
 
-function OverviewFrame({ kind, icon, digests, children }: FrameProps): JSX.Element {
+function OverviewFrame({ kind, icon, digests, footer, children }: FrameProps): JSX.Element {
   const texts = useTexts();
   const list = useRef<HTMLDivElement>(null);
   const isEmpty = digests.length === 0;
@@ -98,6 +109,7 @@ function OverviewFrame({ kind, icon, digests, children }: FrameProps): JSX.Eleme
         ) : (
           digests
         )}
+        {footer}
       </div>
     </main>
   );
