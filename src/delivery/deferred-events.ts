@@ -103,6 +103,8 @@ export class DeferredEvents {
   /** For all readers but the person's own. False if it is not deferred. */
   deferPerson(change: PersonChange, least: CrowdSizes): boolean {
     if (this.#readers.size < least.notices) return false;
+    // Living accounts are limited, deleted ones are not.
+    if (change.freedName !== undefined && this.#waitingPeople.size >= maxDeferredEvents) return false;
     this.#waitingPeople.set(change.account, change);
     this.#admitPeople();
     return true;
@@ -180,7 +182,7 @@ export class DeferredEvents {
     for (const [person, change] of this.#waitingPeople) {
       if (this.#peopleInRound === peoplePerRound) return;
       this.#waitingPeople.delete(person);
-      if (this.#view.accountById(person) === undefined) continue;
+      if (change.freedName === undefined && this.#view.accountById(person) === undefined) continue;
       this.#peopleInRound += 1;
       this.#addChange(change, `${person}`, ({ account }) => account !== person);
     }

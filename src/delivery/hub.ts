@@ -111,12 +111,22 @@ export class Hub {
       if (event.kind === 'message' && this.#subscribers.size === 0) continue;
       // End sessions at once, ahead of waiting events.
       if (this.logins.handle(event)) continue;
-      if (this.#skipsQueue(event)) this.#deliver(event);
-      else if (this.#slicing || this.#isTurnSpent) this.#queue(event);
-      else if (this.#defer(event)) continue;
-      else if (this.#isLarge(event)) this.#queue(event);
-      else this.#deliver(event);
+      this.#route(event);
+      // Clients know people by name, and somebody else may take this one next.
+      if (event.kind === 'account-deleted')
+        this.#route({
+          kind: 'changed',
+          change: { what: 'person', account: event.account, freedName: event.name },
+        });
     }
+  }
+
+  #route(event: ChatEvent): void {
+    if (this.#skipsQueue(event)) this.#deliver(event);
+    else if (this.#slicing || this.#isTurnSpent) this.#queue(event);
+    else if (this.#defer(event)) return;
+    else if (this.#isLarge(event)) this.#queue(event);
+    else this.#deliver(event);
   }
 
   stalled(): void {
@@ -256,6 +266,7 @@ export class Hub {
   /** Delivers deferred events before a change of a conversation: an unpin must not overtake its pin. */
   #deliverChange(reader: Subscriber, change: StateChange): void {
     if ('by' in change) this.#deferred.deliverTo(reader);
+    this.#unsliced += 1;
     reader.changed(change);
   }
 

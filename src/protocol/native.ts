@@ -119,6 +119,8 @@ export type GroupNotice = { readonly conversation: string; readonly group: strin
 /** A change beside messages and membership, for those who are online: told once, not kept. */
 export type ChangeNotice =
   | { readonly what: 'person'; readonly person: PersonEntry }
+  /** By now, a new account may have the name. */
+  | { readonly what: 'deleted-account'; readonly user: string }
   | ({ readonly conversation: string; readonly by: string } & (
       | { readonly what: 'group'; readonly group: string; readonly field: GroupField }
       | { readonly what: 'pin'; readonly sequence: number; readonly pinned: boolean }

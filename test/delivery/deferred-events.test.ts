@@ -42,7 +42,8 @@ async function announced(crowdSize: number, to = group) {
         cut: note,
       },
       hints: {
-        changed: (change) => note(change.what === 'pin' && !change.pinned ? 'unpin' : change.what),
+        changed: (change) =>
+          note(change.what === 'pin' && !change.pinned ? 'unpin' : (Object(change).freedName ?? change.what)),
         group: ({ kind }) => note(kind),
       },
       accountDeleted: () => undefined,
@@ -82,6 +83,21 @@ for (const to of [group, '#lobby']) {
     t.same([readers.bob.length, readers.cleo.length], [4, 2], 'nothing comes twice');
   });
 }
+
+t.test('deferred events: everybody learns of a deleted account, a crowd later', async (t) => {
+  for (const [crowdSize, atOnce] of [
+    [0, ['ann']],
+    [crowdReaders.notices, []],
+  ] as const) {
+    const { world, ann, settled, readers } = await announced(crowdSize, '#lobby');
+    const told = () => readers.cleo.filter((seen) => seen === 'ann');
+    world.append(ann, { kind: 'delete-account', name: 'ann' });
+    await settled();
+    t.same(told(), atOnce);
+    await world.clock.advance(roundMs);
+    t.same(told(), ['ann']);
+  }
+});
 
 t.test('deferred events: they come before a later message or edit, which does not wait', async (t) => {
   const { world, ann, message, react, settled, readers } = await announced(crowdReaders.notices);

@@ -18,7 +18,7 @@ export type OwnChange = { readonly conversation: ConversationId } & (
 );
 
 export type StateChange =
-  /** Display name, status or picture. For everybody. */
-  | { readonly what: 'person'; readonly account: AccountId }
+  /** Display name, status or picture. For everybody. With `freedName`, which delivery adds, the account is deleted. */
+  | { readonly what: 'person'; readonly account: AccountId; readonly freedName?: string }
   | ConversationChange
   | (OwnChange & { readonly account: AccountId });

@@ -79,7 +79,11 @@ export function listedPersonOf(view: PeopleView, { id, name, displayName }: List
 }
 
 export function changeNoticeOf(view: PeopleView, change: StateChange): ChangeNotice {
-  if (change.what === 'person') return { what: 'person', person: personOf(view, change.account) };
+  if (change.what === 'person') {
+    return change.freedName === undefined
+      ? { what: 'person', person: personOf(view, change.account) }
+      : { what: 'deleted-account', user: change.freedName };
+  }
   if ('by' in change) return { ...change, by: nameOf(view, change.by) };
   const { account: _account, ...own } = change;
   return own;
