@@ -1,5 +1,5 @@
 /** The conversations of somebody who has been in the team for years. */
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { connect } from '../../src/client/index.ts';
 import { hashOf } from '../../src/web/model/route.ts';
@@ -10,6 +10,14 @@ import { password } from './support/person.ts';
 import { jumpTo, registerOn } from './support/steps.ts';
 
 await inBrowser({ label: 'conversations' }, async (env) => {
+  const registered = async (t: Test, name: string) => {
+    const client = connect({ nodes: env.cluster.httpAddresses, keepsOrder: true });
+    t.teardown(() => client.close());
+    await client.register(name, password);
+    await client.login(name, password);
+    return client;
+  };
+
   t.test('page: lists the latest people, and older ones on demand', async (t) => {
     const accounts = peoplePerStep + 20;
     await populate(env.cluster, { accounts, sessions: 0, messages: 0, messageBytes: 0 });
@@ -34,10 +42,7 @@ await inBrowser({ label: 'conversations' }, async (env) => {
 
   t.test('page: shows unread threads in steps, and knows that an old one is followed', async (t) => {
     const { page, errors } = await registerOn(env, 'eve', 1);
-    const client = connect({ nodes: env.cluster.httpAddresses, keepsOrder: true });
-    t.teardown(() => client.close());
-    await client.register('fay', password);
-    await client.login('fay', password);
+    const client = await registered(t, 'fay');
     const roots = Array.from({ length: 101 }, (_, at) => at + 1);
     await Promise.all(roots.map((root) => client.send('eve', `root ${root}`)));
     await Promise.all(
@@ -56,13 +61,28 @@ await inBrowser({ label: 'conversations' }, async (env) => {
     t.same(errors, []);
   });
 
+  t.test('page: does not take a new account for the deleted one that had its name', async (t) => {
+    const { page, errors } = await registerOn(env, 'gil', 1);
+    const first = await registered(t, 'hal');
+    await first.ask({ op: 'set-profile', displayName: 'Hal Senior' });
+    await first.send('gil', 'farewell');
+    await jumpTo(page, 'Hal Senior');
+    await page.getByLabel('Message to Hal Senior').waitFor();
+    await first.ask({ op: 'delete', user: 'hal' });
+    await page.getByText('This account has been deleted.').waitFor();
+    await (await registered(t, 'hal')).send('gil', 'hello');
+    const list = page.getByRole('list', { name: 'People' });
+    await list.getByRole('link', { name: /unread/ }).waitFor();
+    t.same(await list.locator('bdi').allTextContents(), ['hal', 'deleted account']);
+    await page.reload();
+    await page.getByRole('region', { name: 'Conversation' }).getByText('farewell').waitFor();
+    t.same(errors, []);
+  });
+
   t.test('page: tells conversations with deleted accounts apart, however they are opened', async (t) => {
     const { page, errors } = await registerOn(env, 'ann', 1);
     for (const name of ['bob', 'cy']) {
-      const client = connect({ nodes: env.cluster.httpAddresses });
-      t.teardown(() => client.close());
-      await client.register(name, password);
-      await client.login(name, password);
+      const client = await registered(t, name);
       await client.send('ann', `farewell from ${name}`);
       t.equal((await client.ask({ op: 'delete', user: name })).kind, 'receipt');
     }

@@ -17,6 +17,7 @@ export class DisplayNames {
   follow(): void {
     this.#client.onEvent((event) => {
       if (event.ev === 'changed' && event.what === 'person') this.#set(event.person);
+      if (event.ev === 'changed' && event.what === 'deleted-account') this.#names.delete(event.user);
     });
     this.#client.onStatus(({ kind }) => {
       if (kind === 'resumed' && this.#names.size <= reloadedPeople) void this.load();
@@ -26,7 +27,9 @@ export class DisplayNames {
   /** After a failure, user names stand alone. */
   async load(): Promise<void> {
     const outcome = await this.#client.ask({ op: 'people' });
-    if (outcome.kind === 'receipt') for (const person of outcome.value.people) this.#set(person);
+    if (outcome.kind !== 'receipt') return;
+    this.#names.clear();
+    for (const person of outcome.value.people) this.#set(person);
   }
 
   inMessage(message: MessageEntry): MessageEntry {

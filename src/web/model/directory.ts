@@ -14,6 +14,11 @@ export function withPeople(known: Directory, people: readonly PersonEntry[]): Di
   return changed.length === 0 ? known : new Map([...known, ...changed]);
 }
 
+export function withoutPeople(known: Directory, names: readonly string[]): Directory {
+  const removed = new Set(names.map((name) => name.toLowerCase()).filter((name) => known.has(name)));
+  return removed.size === 0 ? known : new Map([...known].filter(([name]) => !removed.has(name)));
+}
+
 export function personOf(directory: Directory, name: string): PersonEntry {
   return directory.get(name.toLowerCase()) ?? { name };
 }

@@ -8,7 +8,7 @@ import type { Client } from '../../client/client.ts';
 import type { ClientEvent, Outcome, RequestOf } from '../../client/types.ts';
 import { deletedAccountName, type PersonEntry } from '../../protocol/requests.ts';
 import type { AppState } from '../model/app-state.ts';
-import { withPeople } from '../model/directory.ts';
+import { withoutPeople, withPeople } from '../model/directory.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 import { isUnsupported } from './unsupported.ts';
@@ -88,7 +88,8 @@ export class DirectoryLoader {
   }
 
   async #list(): Promise<boolean> {
-    let outcome = await this.#load({ maxAccounts: smallTeamPeople });
+    const known = [...this.#store.state.people.keys()];
+    let outcome = await this.#load({ maxAccounts: smallTeamPeople }, known);
     if (isUnsupported(outcome)) outcome = await this.#load({ limit: smallTeamPeople + 1 });
     // A node without the `people` request cannot tell the size: assume a small team.
     if (outcome.kind !== 'receipt') return isUnsupported(outcome);
@@ -105,7 +106,8 @@ export class DirectoryLoader {
     while (names.length > 0) {
       const batch = names.splice(0, limits.peoplePerLookup);
       // The node sends every change after its answer as an event, so a stale one is enough.
-      const outcome = await this.#load({ users: batch.join(' '), stale: true });
+      const expected = this.#store.state.isLargeTeam ? batch : [];
+      const outcome = await this.#load({ users: batch.join(' '), stale: true }, expected);
       if (isUnsupported(outcome)) await Promise.all(batch.map((user) => this.#load({ user })));
       else if (outcome.kind !== 'receipt') for (const name of batch) this.#lookups.delete(name);
     }
@@ -121,14 +123,23 @@ export class DirectoryLoader {
       this.#addExisting(outcome.value.users.slice(0, maxFound).map(({ name }) => name));
   }
 
-  async #load(filter: Omit<RequestOf<'people'>, 'op'>): Promise<Outcome<'people'>> {
+  /** Of the `expected` names, those that the answer lacks were deleted while the page missed events. */
+  async #load(
+    filter: Omit<RequestOf<'people'>, 'op'>,
+    expected: readonly string[] = [],
+  ): Promise<Outcome<'people'>> {
     const changed = new Set<string>();
     this.#changedDuring.add(changed);
     const outcome = await this.#client.ask({ op: 'people', ...filter });
     this.#changedDuring.delete(changed);
     if (outcome.kind !== 'receipt') return outcome;
     // An event that arrived during the request may be newer than the response.
-    this.#addLoaded(outcome.value.people.filter(({ name }) => !changed.has(name)));
+    const { people } = outcome.value;
+    this.#addLoaded(people.filter(({ name }) => !changed.has(name)));
+    const existing = new Set(
+      [...changed, ...people.map(({ name }) => name)].map((name) => name.toLowerCase()),
+    );
+    this.#remove(expected.filter((name) => !existing.has(name)));
     return outcome;
   }
 
@@ -142,11 +153,23 @@ export class DirectoryLoader {
     if (people !== this.#store.state.people) this.#store.set({ people });
   }
 
+  #remove(names: readonly string[]): void {
+    const people = withoutPeople(this.#store.state.people, names);
+    if (people !== this.#store.state.people) this.#store.set({ people });
+  }
+
   #received(event: ClientEvent): void {
     if (event.ev === 'presence') this.learn(event.users.map(({ name }) => name));
-    if (event.ev !== 'changed' || event.what !== 'person') return;
-    for (const changed of this.#changedDuring) changed.add(event.person.name);
-    this.#addLoaded([event.person]);
+    if (event.ev !== 'changed') return;
+    if (event.what === 'person') {
+      for (const changed of this.#changedDuring) changed.add(event.person.name);
+      this.#addLoaded([event.person]);
+    } else if (event.what === 'deleted-account') {
+      for (const changed of this.#changedDuring) changed.add(event.user);
+      // The event can be later than news of the name's next owner.
+      this.#lookups.delete(event.user.toLowerCase());
+      this.#remove([event.user]);
+    }
   }
 }
 

@@ -1,10 +1,10 @@
-/** Refreshes the list of conversations, periodically and after changes of a group. Where one conversation is enough, it loads only that. */
+/** Refreshes the list of conversations, periodically and after changes of a group or a partner. Where one conversation is enough, it loads only that. */
 
 import type { Timer } from '../../base/clock.ts';
 import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
 import { type AppState, changeConversation } from '../model/app-state.ts';
-import { latestProgress } from '../model/conversations.ts';
+import { findByAddress, latestProgress } from '../model/conversations.ts';
 import type { SessionPorts } from './ports.ts';
 import type { Reader } from './reader.ts';
 import type { ReloadEvents } from './reload-events.ts';
@@ -64,10 +64,12 @@ export class ListRefresher {
     else if (reader.awaitedGroup !== null) this.#reloadProgress(reader.awaitedGroup);
   }
 
-  /** All members get a group's events at once. Another member changes only the read progress, unless the group is named after its members. */
   #received(event: ClientEvent): void {
-    if (event.ev !== 'group') return;
     const { store, reader } = this.#options;
+    const isDeletion = event.ev === 'changed' && event.what === 'deleted-account';
+    if (isDeletion && findByAddress(store.state.conversations, event.user) !== null) void reader.list();
+    if (event.ev !== 'group') return;
+    // All members get a group's events at once. Another member changes only the read progress, unless the group is named after its members.
     const isNamed = store.state.conversations.get(event.conversation)?.people === null;
     if (isNamed && 'user' in event && event.user !== store.state.me) this.#reloadProgress(event.conversation);
     else void reader.list();

@@ -35,6 +35,28 @@ t.test('terminal: shows display names in waiting messages, in lists, and after a
   );
 });
 
+t.test('terminal: a new account does not get the display name of a deleted one', async (t) => {
+  const { nodes, stop } = await startNodes(1);
+  t.teardown(stop);
+  const [zoe, next, bob] = [0, 1, 2].map(() => new Person(t, nodes[0], 'pipe')) as [Person, Person, Person];
+  await play(
+    t,
+    { zoe, next, bob },
+    `
+    zoe> 1|bob|pw
+    zoe> 1|zoe|pw
+    zoe> 2|zoe|pw
+    zoe> me|name|Zoë Müller
+    bob> 2|bob|pw
+    bob< Login successful - welcome back bob!
+    zoe> 3|zoe
+    next> 1|zoe|other
+    next> 2|zoe|other
+    next> d|bob|hi
+    bob< [zoe] hi`,
+  );
+});
+
 t.test(
   'terminal: loads the display names again after a failover, but not those of a large team',
   async (t) => {

@@ -140,6 +140,26 @@ t.test('directory: works with a node that knows none of the filters', async (t) 
   t.same(['p1500', 'p1999', 'p1501'].map(shown), ['listed', 'listed', undefined]);
 });
 
+for (const size of [3, 2 * smallTeamPeople]) {
+  t.test(
+    `directory: a team of ${size} loses deleted accounts, also if the page missed the event`,
+    async (t) => {
+      const { loader, node, shown, tell } = pageOf(size);
+      const names = ['p0', 'p1', 'p2'];
+      const load = () => Promise.all([loader.reload(), ...names.map((name) => loader.lookUp(name))]);
+      await load();
+      node.names.splice(0, 2);
+      tell({ ev: 'changed', what: 'deleted-account', user: 'P0' });
+      t.same(names.map(shown), [undefined, 'listed', 'listed']);
+      await load();
+      t.same(names.map(shown), [undefined, undefined, 'listed']);
+      tell({ ev: 'changed', what: 'deleted-account', user: 'p2' });
+      await loader.lookUp('p2');
+      t.equal(shown('p2'), 'listed', 'the next owner of a name returns after a late event');
+    },
+  );
+}
+
 t.test('presence: a page of a large team watches direct contacts, and asks once', async (t) => {
   const { presence, asked } = await largeTeam();
   await presence.watch();

@@ -33,7 +33,7 @@ export function ChatPane(): JSX.Element {
 
 function OpenChat({ conversation }: { readonly conversation: Conversation }): JSX.Element {
   const thread = useSelect((state) => (state.thread?.conversation === conversation.id ? state.thread : null));
-  useRenamedGroupUrl(conversation);
+  useCurrentUrl(conversation.id, addressOrId(conversation));
   return (
     <main class={`pane${thread === null ? '' : ' has-thread'}`}>
       <MessageColumn conversation={conversation} thread={null}>
@@ -88,12 +88,12 @@ function ThreadColumn({
   );
 }
 
-/** Updates the URL when the open group is renamed. */
-function useRenamedGroupUrl({ id, name }: Conversation): void {
-  const known = useRef({ id, name });
+/** Updates the URL when the open group is renamed, or the other person's account is deleted. */
+function useCurrentUrl(id: string, address: string): void {
+  const known = useRef({ id, address });
   useEffect(() => {
-    const isRenamed = known.current.id === id && known.current.name !== name;
-    known.current = { id, name };
-    if (isRenamed) history.replaceState(null, '', addressFor(name));
-  }, [id, name]);
+    const isRenamed = known.current.id === id && known.current.address !== address;
+    known.current = { id, address };
+    if (isRenamed) history.replaceState(null, '', addressFor(address));
+  }, [id, address]);
 }
