@@ -5,9 +5,10 @@ import { connect } from '../../src/client/index.ts';
 import { hashOf } from '../../src/web/model/route.ts';
 import { peoplePerStep } from '../../src/web/model/sections.ts';
 import { until } from '../harness/until.ts';
+import { violationsOf } from './support/accessibility.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
 import { password } from './support/person.ts';
-import { jumpTo, registerOn } from './support/steps.ts';
+import { jumpTo, registerOn, say } from './support/steps.ts';
 
 await inBrowser({ label: 'conversations' }, async (env) => {
   const registered = async (t: Test, name: string) => {
@@ -76,6 +77,58 @@ await inBrowser({ label: 'conversations' }, async (env) => {
     t.same(await list.locator('bdi').allTextContents(), ['hal', 'deleted account']);
     await page.reload();
     await page.getByRole('region', { name: 'Conversation' }).getByText('farewell').waitFor();
+    t.same(errors, []);
+  });
+
+  t.test('page: loses no text of an outage, although its group is renamed or gone', async (t) => {
+    const { page, errors } = await registerOn(env, 'ida', 1);
+    const owner = await registered(t, 'jo');
+    const groups = ['gone', 'next', 'release'];
+    for (const group of groups) {
+      await owner.ask({ op: 'create-group', group });
+      await owner.ask({ op: 'add-member', group, user: 'ida' });
+    }
+    let isOffline = false;
+    const closers: (() => Promise<void>)[] = [];
+    await page.routeWebSocket(/\/ws/, async (socket) => {
+      if (isOffline) return await socket.close();
+      closers.push(() => socket.close());
+      socket.connectToServer();
+    });
+    await page.reload();
+    const linkTo = (group: string) =>
+      page.getByRole('navigation').getByRole('link', { name: new RegExp(`^${group}`) });
+    const open = async (group: string) => {
+      await linkTo(group).click();
+      const composer = page.getByLabel(`Message to #${group}`);
+      await composer.focus();
+      return composer;
+    };
+    await linkTo('release').waitFor();
+    isOffline = true;
+    await Promise.all(closers.map((close) => close()));
+    for (const group of groups) {
+      await open(group);
+      if (group !== 'release') await say(page, `sent to ${group}`);
+      await page.keyboard.type(`draft for ${group}`);
+    }
+    await owner.ask({ op: 'delete-group', group: 'gone' });
+    await owner.ask({ op: 'rename-group', group: 'release', name: 'old' });
+    await owner.ask({ op: 'rename-group', group: 'next', name: 'release' });
+    isOffline = false;
+
+    t.equal(await (await open('old')).inputValue(), 'draft for release');
+    t.equal(await (await open('release')).inputValue(), 'draft for next');
+    await page.getByRole('button', { name: '2 messages need your attention' }).click();
+    const dialog = page.getByRole('dialog');
+    t.same(await dialog.locator('.tag').allTextContents(), ['#gone', '#release']);
+    t.same(await violationsOf(page), []);
+    await dialog.getByRole('button', { name: 'Discard' }).first().click();
+    await dialog.getByText('sent to gone').waitFor({ state: 'detached' });
+    await dialog.getByRole('button', { name: 'Send again' }).click();
+    await dialog.waitFor({ state: 'detached' });
+    t.match(await owner.history('#release'), { value: { messages: [{ text: 'sent to next' }] } });
+    t.equal(await page.getByRole('button', { name: /attention/ }).count(), 0);
     t.same(errors, []);
   });
 

@@ -48,7 +48,7 @@ export type Dialog =
   | { readonly kind: 'group'; readonly tab: GroupTab }
   | { readonly kind: 'conversation-menu' | 'section'; readonly conversation: string }
   | { readonly kind: 'person'; readonly name: string }
-  | { readonly kind: 'new-conversation' | 'invite' | 'pins' | 'search' }
+  | { readonly kind: 'new-conversation' | 'invite' | 'pins' | 'search' | 'failed' }
   | { readonly kind: 'own-menu' | 'status' | 'account' | 'settings' | 'help' }
   | ({ readonly kind: 'delete-message' } & MessagePlace)
   | { readonly kind: 'message-menu'; readonly message: MessageEntry; readonly thread: ThreadRoot }

@@ -183,15 +183,16 @@ function mostUnread({ messages }: MessageWindow, read: number, last: number): nu
   return Math.max(0, last - read - replies.length);
 }
 
-/** Old and new names of renamed groups. */
-export function findRenamedGroups(
-  known: Conversations,
-  next: Conversations,
-): readonly (readonly [before: string, after: string])[] {
-  return [...known.values()].flatMap(({ id, kind, name }) => {
-    const after = next.get(id)?.name ?? name;
-    return kind === 'group' && after !== name ? [[name, after] as const] : [];
-  });
+/** New addresses of groups by their old ones. They apply together: a group can take the name that another has given up. */
+export type Renames = ReadonlyMap<string, string>;
+
+export function findRenamedGroups(known: Conversations, next: Conversations): Renames {
+  return new Map(
+    [...known.values()].flatMap(({ id, kind, name }) => {
+      const after = next.get(id)?.name ?? name;
+      return kind === 'group' && after !== name ? [[name, after] as const] : [];
+    }),
+  );
 }
 
 /** Messages were missed: marks the end of the window as incomplete. */
@@ -241,7 +242,8 @@ export function applyMessage(known: Conversations, arrival: ReceivedMessage): Co
   next.set(message.conversation, {
     ...old,
     id: message.conversation,
-    name: address,
+    // Only a list renames a group, so that its draft and unconfirmed messages follow.
+    name: old.kind === 'group' && isStored(old) ? old.name : address,
     lastSequence: Math.max(old.lastSequence, message.sequence),
     lastIndex: Math.max(old.lastIndex, message.index),
     read,

@@ -4,7 +4,7 @@
  */
 
 import type { ErrorCode } from '../../base/errors.ts';
-import type { Conversations } from './conversations.ts';
+import type { Conversations, Renames } from './conversations.ts';
 
 export type OutboxBody =
   | {
@@ -63,6 +63,15 @@ export function updateEntry(outbox: Outbox, key: string, change: Partial<OutboxE
 
 export function removeEntry(outbox: Outbox, key: string): Outbox {
   return outbox.filter((entry) => entry.key !== key);
+}
+
+/** Only the user can resolve it: by sending it again, or discarding it. */
+export function hasFailed({ state }: OutboxEntry): boolean {
+  return state.kind === 'refused' || state.kind === 'unknown';
+}
+
+export function applyRenames(outbox: Outbox, renames: Renames): Outbox {
+  return outbox.map((entry) => ({ ...entry, to: renames.get(entry.to) ?? entry.to }));
 }
 
 /** Requests of a lost session will not be answered. An incomplete upload has made no request yet, so it can be repeated. */

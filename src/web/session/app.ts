@@ -202,7 +202,7 @@ export class App {
     const chat: ChatSession = new ChatSession(this.#ports, this.store, session, {
       onLoggedIn: (user) => this.#loggedIn(chat, user),
       onSessionLost: () => void this.#sessionLost(chat),
-      onRenamed: (before, after) => this.settings.moveDraft(before, after),
+      onRenamed: (renames) => this.settings.moveDrafts(renames),
     });
     chat.sender.inherit(this.#unsent);
     return chat;

@@ -6,6 +6,7 @@ import type { Status } from '../../client/status.ts';
 import type { Session } from '../../client/types.ts';
 import { skipOption } from '../../protocol/native.ts';
 import type { AppState } from '../model/app-state.ts';
+import type { Renames } from '../model/conversations.ts';
 import { FailoverMonitor } from '../model/failover.ts';
 import { AccessTokens } from './access-tokens.ts';
 import { DetailsLoader } from './details-loader.ts';
@@ -38,8 +39,7 @@ export interface ChatSessionHooks {
   readonly onLoggedIn: (user: string) => void;
   /** The session is not logged in, or no longer. */
   readonly onSessionLost: () => void;
-  /** A group was renamed. */
-  readonly onRenamed: (before: string, after: string) => void;
+  readonly onRenamed: (renames: Renames) => void;
 }
 
 export class ChatSession {
@@ -90,7 +90,10 @@ export class ChatSession {
     const reader = new Reader({
       client,
       store,
-      onRenamed: hooks.onRenamed,
+      onRenamed: (renames) => {
+        this.sender.followRenames(renames);
+        hooks.onRenamed(renames);
+      },
       onNewMessage: (arrived) => void this.#receive(arrived),
       onUnknownGroup: (address) => void this.router.offerToJoin(address),
     });

@@ -19,6 +19,7 @@ import {
   markIncomplete,
   mergeList,
   newConversation,
+  type Renames,
   replaceConversation,
   withMarker,
 } from '../model/conversations.ts';
@@ -64,7 +65,7 @@ export interface ReaderOptions {
   readonly store: Store<AppState>;
   readonly onNewMessage: (arrived: NewMessage) => void;
   /** Called before the new name is shown. */
-  readonly onRenamed: (before: string, after: string) => void;
+  readonly onRenamed: (renames: Renames) => void;
   /** The user opened a group without being a member. */
   readonly onUnknownGroup: (address: string) => void;
 }
@@ -117,7 +118,8 @@ export class Reader {
     if (this.#isFirstList) this.marks.repeat(conversations);
     this.#isFirstList = false;
     const after = mergeList(before, conversations);
-    for (const [old, name] of findRenamedGroups(before, after)) this.#options.onRenamed(old, name);
+    const renames = findRenamedGroups(before, after);
+    if (renames.size > 0) this.#options.onRenamed(renames);
     const unlisted = withoutListed(this.#state.outbox, after);
     const outbox = committed.reduce((rest, { key }) => removeEntry(rest, key), unlisted);
     this.marks.update((state) => ({ ...state, conversations: after, outbox, isListLoaded: true }));

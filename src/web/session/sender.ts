@@ -4,9 +4,11 @@ import type { Client } from '../../client/client.ts';
 import type { FileSource } from '../../client/ports.ts';
 import type { Reply } from '../../protocol/requests.ts';
 import type { AppState } from '../model/app-state.ts';
+import type { Renames } from '../model/conversations.ts';
 import type { Destination } from '../model/outbox.ts';
 import {
   applyReceipt,
+  applyRenames,
   applySessionLoss,
   decodeOutbox,
   encodeOutbox,
@@ -88,6 +90,12 @@ export class Sender {
 
   sessionLost(): void {
     this.#change(applySessionLoss);
+  }
+
+  /** A request under the old name is rejected; its entry then shows in the renamed group. */
+  followRenames(renames: Renames): void {
+    if (this.#outbox.some(({ to }) => renames.has(to)))
+      this.#change((outbox) => applyRenames(outbox, renames));
   }
 
   /** `followsFiles`: waits until the files to this address are there. False: the outbox is full. */

@@ -1,5 +1,6 @@
 /** Settings and drafts of this browser. */
 import { type AppState, defaultSettings, type Settings } from '../model/app-state.ts';
+import type { Renames } from '../model/conversations.ts';
 import type { KeyValueStore } from './ports.ts';
 import type { Store } from './store.ts';
 
@@ -38,12 +39,11 @@ export class SettingsStore {
     this.#storage.set(this.#draftKey(address), text === '' || text.length > maxDraftChars ? null : text);
   }
 
-  /** Moves the draft of a renamed group, unless another tab has done so. */
-  moveDraft(before: string, after: string): void {
-    const text = this.draft(before);
-    if (text === '') return;
-    this.setDraft(after, text);
-    this.setDraft(before, '');
+  /** Moves the drafts of renamed groups, unless another tab has done so. */
+  moveDrafts(renames: Renames): void {
+    const moves = [...renames].map(([before, after]) => ({ before, after, text: this.draft(before) }));
+    for (const { before } of moves) this.setDraft(before, '');
+    for (const { after, text } of moves) if (text !== '') this.setDraft(after, text);
   }
 
   /** Addresses with a draft. */

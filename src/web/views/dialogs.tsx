@@ -14,6 +14,7 @@ import { JumpDialog } from './finding/jump-dialog.tsx';
 import { SearchDialog } from './finding/search-dialog.tsx';
 import { GroupDialog } from './groups/group-dialog.tsx';
 import { JoinGroupDialog, NewGroupDialog } from './groups/group-forms.tsx';
+import { FailedMessagesDialog } from './messages/failed-messages.tsx';
 import { Gallery } from './messages/gallery.tsx';
 import { MessageMenu } from './messages/message-actions.tsx';
 import { InviteDialog, NewConversationDialog, PersonCard } from './people/people-dialogs.tsx';
@@ -63,6 +64,8 @@ function OpenDialog({ dialog }: { readonly dialog: Dialog }): JSX.Element {
       return <SectionDialog id={dialog.conversation} />;
     case 'pins':
       return <PinsDialog />;
+    case 'failed':
+      return <FailedMessagesDialog />;
     case 'person':
       return <PersonCard name={dialog.name} />;
     case 'new-conversation':

@@ -49,7 +49,7 @@ class ChatSession {
       client,
       store: this.store,
       onNewMessage: () => undefined,
-      onRenamed: (before, after) => this.heard.push(`${before} → ${after}`),
+      onRenamed: (renames) => this.heard.push([...renames].map((names) => names.join(' → ')).join()),
       onUnknownGroup: (address) => this.heard.push(`stranger ${address}`),
     });
   }
@@ -226,8 +226,9 @@ t.test('reader: reports the old and new name of a renamed group, which stays ope
   await chat.reader.list();
   await chat.reader.open('#team');
   chat.conversations = [{ ...team, name: '#crew' }];
+  await chat.deliver?.(message({ conversation: 'g:1', to: '#crew', sequence: 4 }));
   await chat.reader.list();
-  t.same(chat.heard, ['#team → #crew']);
+  t.same(chat.heard, ['#team → #crew'], 'also if a message has the new name first');
   t.equal(chat.store.state.openId, 'g:1');
   await chat.reader.open('#team');
   t.same(chat.heard.at(-1), 'stranger #team', 'the old name is unknown');

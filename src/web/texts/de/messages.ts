@@ -74,6 +74,8 @@ export const messagesTexts: typeof english.messagesTexts = {
     unknown: 'Vielleicht gesendet: Die Sitzung endete, bevor der Server antwortete.',
     again: 'Erneut senden',
     discard: 'Verwerfen',
+    failed: (count) => (count === 1 ? 'Bitte prüfe 1 Nachricht' : `Bitte prüfe ${count} Nachrichten`),
+    failedTitle: 'Probleme beim Senden',
   },
   composer: {
     label: (name) => `Nachricht an ${name}`,

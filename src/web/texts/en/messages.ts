@@ -71,6 +71,9 @@ export const messagesTexts = {
     unknown: 'Possibly sent: the session ended before the server answered.',
     again: 'Send again',
     discard: 'Discard',
+    failed: (count: number) =>
+      count === 1 ? '1 message needs your attention' : `${count} messages need your attention`,
+    failedTitle: 'Problems with sending',
   },
   composer: {
     label: (name: string) => `Message to ${name}`,

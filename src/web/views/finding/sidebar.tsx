@@ -24,6 +24,7 @@ import type { IconName } from '../controls/icons.tsx';
 import { Emblem, Icon, IconButton } from '../controls/icons.tsx';
 import { PureComponent } from '../controls/pure-component.ts';
 import { authorOf, bareTitleOf } from '../labels.ts';
+import { FailedMessagesButton } from '../messages/failed-messages.tsx';
 import { MessageLine } from '../messages/message-text.tsx';
 
 export function Sidebar(): JSX.Element {
@@ -55,6 +56,7 @@ export function Sidebar(): JSX.Element {
           <ListSection key={section.key} section={section} openId={openId} />
         ))}
       </div>
+      <FailedMessagesButton />
       <NotificationOffer />
       <SidebarFooter />
     </nav>

@@ -151,7 +151,6 @@ export class OutboxRow extends PureComponent<OutboxRowProps> {
         data-key={rowKey}
         data-outbox={entry.key}
         tabIndex={-1}
-        aria-posinset={-1}
         aria-setsize={-1}
         aria-label={`${nameOf(me)}, ${formats.time(madeMs)}: ${body.kind === 'text' ? body.text : body.name}`}
       >
