@@ -112,12 +112,16 @@ await inBrowser({ label: 'conversations' }, async (env) => {
       if (group !== 'release') await say(page, `sent to ${group}`);
       await page.keyboard.type(`draft for ${group}`);
     }
+    await page
+      .locator('#attach')
+      .setInputFiles({ name: 'plan.txt', mimeType: 'text/plain', buffer: Buffer.from('x') });
     await owner.ask({ op: 'delete-group', group: 'gone' });
     await owner.ask({ op: 'rename-group', group: 'release', name: 'old' });
     await owner.ask({ op: 'rename-group', group: 'next', name: 'release' });
     isOffline = false;
 
     t.equal(await (await open('old')).inputValue(), 'draft for release');
+    await page.getByRole('main').getByText('plan.txt').waitFor();
     t.equal(await (await open('release')).inputValue(), 'draft for next');
     await page.getByRole('button', { name: '2 messages need your attention' }).click();
     const dialog = page.getByRole('dialog');

@@ -2,7 +2,7 @@
 
 import { type ComponentChildren, createContext, type JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';
-import type { Conversation } from '../../model/conversations.ts';
+import { type Conversation, newConversation } from '../../model/conversations.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
 import { isPreviewable, toFileSource } from '../../platform/file-blobs.ts';
 import { hasKeyboard } from '../../platform/screen.ts';
@@ -10,7 +10,7 @@ import { findComposer, useApp, useTexts, useViewContext } from '../context.ts';
 import { Glyph } from '../controls/avatar.tsx';
 import { IconButton } from '../controls/icons.tsx';
 import { useBlobAddress } from '../controls/use-blob-address.ts';
-import { destinationOf, draftKeyOf } from './use-composer.ts';
+import { destinationOf } from './use-composer.ts';
 
 export interface Attachment {
   readonly files: readonly File[];
@@ -35,12 +35,15 @@ export function AttachmentScope({ children }: { readonly children: ComponentChil
 
 /** Files that wait for the next message, by conversation. */
 export function useAttachment(conversation: Conversation, thread: ThreadRoot): Attachment {
-  const key = draftKeyOf(conversation, thread);
+  const key = `${conversation.id}/${thread}`;
+  // Its key until the cluster knows the conversation.
+  const firstKey = `${newConversation(conversation.name).id}/${thread}`;
   const app = useApp();
   const texts = useTexts();
   const [all, setAll] = useContext(AttachedContext);
-  const files = all[key] ?? [];
-  const set = (next: readonly File[]): void => setAll((before) => ({ ...before, [key]: next }));
+  const files = all[key] ?? all[firstKey] ?? [];
+  const set = (next: readonly File[]): void =>
+    setAll((before) => ({ ...before, [firstKey]: [], [key]: next }));
   return {
     files,
     add(added) {

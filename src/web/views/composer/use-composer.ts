@@ -130,7 +130,7 @@ function useFieldText(
   }, [composerMode]);
 }
 
-export function draftKeyOf({ id, name }: Conversation, thread: ThreadRoot): string {
+function draftKeyOf({ id, name }: Conversation, thread: ThreadRoot): string {
   return thread === null ? name : `${id}/${thread}`;
 }
 

@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { selectOpen } from '../../model/app-state.ts';
 import { addressOrId, type Conversation } from '../../model/conversations.ts';
-import { addressFor } from '../../model/route.ts';
+import { hashOf, routeIn } from '../../model/route.ts';
 import type { OpenThread } from '../../model/threads.ts';
 import { findFollowed } from '../../model/threads.ts';
 import { errorText } from '../../texts/texts.ts';
@@ -94,6 +94,8 @@ function useCurrentUrl(id: string, address: string): void {
   useEffect(() => {
     const isRenamed = known.current.id === id && known.current.address !== address;
     known.current = { id, address };
-    if (isRenamed) history.replaceState(null, '', addressFor(address));
+    const route = routeIn(location.hash);
+    if (isRenamed && route.kind === 'conversation')
+      history.replaceState(null, '', hashOf({ ...route, address }));
   }, [id, address]);
 }
