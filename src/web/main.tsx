@@ -64,7 +64,7 @@ const app = App.open(
   { schedule: beforeNextFrame, startsAtLogin: link?.kind === 'reset' },
 );
 
-// Unconfirmed messages survive a reload, but not a closed tab.
+// Unconfirmed messages survive a reload, but not a closed tab. Other changes survive neither.
 window.addEventListener('beforeunload', (event) => {
   if (!app.isIdle) event.preventDefault();
 });

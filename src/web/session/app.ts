@@ -20,6 +20,8 @@ const sessionKey = 'session';
 /** Set while the browser's login still has to end, because its node was unreachable at logout. */
 const logoutKey = 'logout-due';
 const errorMs = 8_000;
+/** Longer than a failover. */
+const lateChangeMs = 2_000;
 /** Attempts to find out who is logged in when the page opens. */
 const maxResumeAttempts = 3;
 const resumeRetryMs = 1_000;
@@ -46,6 +48,7 @@ export class App {
   #chat: ChatSession | null = null;
   /** From the loss of a session until the next login. */
   #unsent: Unsent | null = null;
+  #awaitedChanges = 0;
   #loginAttempts = 0;
   #isLoggingOut = false;
   #sessionStartedMs = Number.NEGATIVE_INFINITY;
@@ -171,7 +174,19 @@ export class App {
 
   /** Whether the page can be closed without losing anything. */
   get isIdle(): boolean {
-    return this.#chat?.sender.isEmpty ?? true;
+    return this.#awaitedChanges === 0 && (this.#chat?.sender.isEmpty ?? true);
+  }
+
+  /** For a change that no view shows as pending, such as an edit. Unlike a message, it does not survive a reload. */
+  awaitChange<T>(change: Promise<T>, lateNotice: string): Promise<T> {
+    this.#awaitedChanges += 1;
+    const timer = this.#ports.clock.after(lateChangeMs, () => this.showError(lateNotice));
+    return change.finally(() => {
+      this.#awaitedChanges -= 1;
+      timer.cancel();
+      if (this.#awaitedChanges === 0 && this.store.state.error === lateNotice)
+        this.store.set({ error: null });
+    });
   }
 
   /** Shows the error for a few seconds. */

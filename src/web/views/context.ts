@@ -101,9 +101,9 @@ export function findComposer(thread: ThreadRoot): HTMLTextAreaElement | null {
   return document.querySelector(`#${composerId(thread)}`);
 }
 
-/** For requests without a form that could show their error. */
+/** For requests without a form that could show their progress or error. */
 export function reportFailure({ app, texts }: ViewContext, request: Promise<Reply>): void {
-  void request.then((reply) => {
+  void app.awaitChange(request, texts.chat.lateChange).then((reply) => {
     const error = failureText(texts, reply);
     if (error !== null) app.showError(error);
   });

@@ -215,6 +215,21 @@ t.test('app: continues after the leader failed, and reports the failover', async
   t.equal(app.store.state.failover, null, 'the report disappears by itself');
 });
 
+t.test('app: tells of a change that waits for the cluster, and is not idle until its answer', async (t) => {
+  const browser = new Browser();
+  const app = await browser.loggedIn();
+  const stateAfter = async (ms: number) => {
+    await browser.clock.advance(ms);
+    return [app.isIdle, app.store.state.error];
+  };
+  browser.cluster.setLeader(null);
+  void app.awaitChange(app.client.send('bob', 'any change'), 'late');
+  t.same(await stateAfter(1_000), [false, null]);
+  t.same(await stateAfter(1_500), [false, 'late']);
+  browser.cluster.setLeader(1);
+  t.same(await stateAfter(1_000), [true, null]);
+});
+
 t.test('app: reports the cluster as unreachable when an election takes too long', async (t) => {
   const browser = new Browser();
   const app = await browser.loggedIn();

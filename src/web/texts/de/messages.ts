@@ -22,6 +22,7 @@ export const messagesTexts: typeof english.messagesTexts = {
     members: (count) => (count === 1 ? '1 Mitglied' : `${count} Mitglieder`),
     typing: (names) => (names.length === 1 ? `${names[0]} schreibt …` : `${names.join(' und ')} schreiben …`),
     drop: 'Dateien zum Anhängen hier ablegen',
+    lateChange: 'Deine Änderung ist noch nicht bestätigt. Lass die Seite offen: Sie versucht es weiter.',
     outboxFull: 'Zu viele ungesendete Nachrichten. Bitte warten.',
     conversation: 'Unterhaltung',
     welcome: (name) => `Willkommen, ${name}`,

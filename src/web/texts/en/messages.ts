@@ -19,6 +19,7 @@ export const messagesTexts = {
     typing: (names: readonly string[]) =>
       names.length === 1 ? `${names[0]} is typing…` : `${names.join(' and ')} are typing…`,
     drop: 'Drop files to attach them',
+    lateChange: 'Your change is not confirmed yet. Keep this page open: it goes on trying.',
     outboxFull: 'Too many unsent messages. Please wait.',
     conversation: 'Conversation',
     welcome: (name: string) => `Welcome, ${name}`,
