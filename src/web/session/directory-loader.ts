@@ -84,7 +84,11 @@ export class DirectoryLoader {
     const { people } = this.#store.state;
     const unknown = names.filter((name) => name !== deletedAccountName && !people.has(name.toLowerCase()));
     this.#add(unknown.map((name) => ({ name })));
-    for (const name of unknown) void this.lookUp(name);
+    for (const name of unknown) {
+      // Nobody had the name at an earlier lookup.
+      this.#lookups.delete(name.toLowerCase());
+      void this.lookUp(name);
+    }
   }
 
   async #list(): Promise<boolean> {
@@ -106,8 +110,7 @@ export class DirectoryLoader {
     while (names.length > 0) {
       const batch = names.splice(0, limits.peoplePerLookup);
       // The node sends every change after its answer as an event, so a stale one is enough.
-      const expected = this.#store.state.isLargeTeam ? batch : [];
-      const outcome = await this.#load({ users: batch.join(' '), stale: true }, expected);
+      const outcome = await this.#load({ users: batch.join(' '), stale: true }, batch);
       if (isUnsupported(outcome)) await Promise.all(batch.map((user) => this.#load({ user })));
       else if (outcome.kind !== 'receipt') for (const name of batch) this.#lookups.delete(name);
     }
@@ -159,7 +162,8 @@ export class DirectoryLoader {
   }
 
   #received(event: ClientEvent): void {
-    if (event.ev === 'presence') this.learn(event.users.map(({ name }) => name));
+    if (event.ev === 'presence')
+      this.learn(event.users.filter(({ online }) => online).map(({ name }) => name));
     if (event.ev !== 'changed') return;
     if (event.what === 'person') {
       for (const changed of this.#changedDuring) changed.add(event.person.name);
