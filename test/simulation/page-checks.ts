@@ -1,5 +1,5 @@
 /** After a run, each chat page must show what the cluster has, without a reload. */
-import type { MessageEntry } from '../../src/protocol/requests.ts';
+import type { ConversationEntry, MemberEntry, MessageEntry } from '../../src/protocol/requests.ts';
 import { selectOpen } from '../../src/web/model/app-state.ts';
 import { type Conversation, isStored } from '../../src/web/model/conversations.ts';
 import type { App } from '../../src/web/session/app.ts';
@@ -47,11 +47,10 @@ async function* comparisonsOf({ app, directMessages }: PageUser): AsyncGenerator
   const { conversations } = await answerTo(client.conversations());
   yield [
     'the list',
-    known.map(({ id, name, lastSequence, unread }) => [id, name, lastSequence, unread]).sort(),
-    conversations
-      .map(({ conversation, name, lastSequence, unread }) => [conversation, name, lastSequence, unread])
-      .sort(),
+    known.map((each) => [each.id, ...listed(each)]).sort(),
+    conversations.map((each) => [each.conversation, ...listed(each)]).sort(),
   ];
+  yield* compareDirectory(app);
   const visible = state.outbox.filter(({ to }) => known.some(({ name }) => name === to));
   yield ['the outbox', visible.filter((entry) => entry.state.kind !== 'refused'), []];
   for (const conversation of known) yield* compareMessages(app, conversation);
@@ -63,6 +62,32 @@ async function* comparisonsOf({ app, directMessages }: PageUser): AsyncGenerator
   yield ['the list of threads', shown, stored];
   const open = selectOpen(state);
   if (open !== null && isStored(open)) yield* compareOpen(app, open);
+}
+
+function listed({
+  name,
+  lastSequence,
+  unread,
+  people,
+  preferences,
+}: Conversation | ConversationEntry): readonly unknown[] {
+  return [name, lastSequence, unread, people ?? null, preferences?.section ?? ''];
+}
+
+/** The page need not know everybody, since a registration causes no event. */
+async function* compareDirectory({ client, store }: App): AsyncGenerator<Comparison> {
+  const { people } = await answerTo(client.ask({ op: 'people' }));
+  const shown = store.state.people;
+  const stored = people.filter((person) => shown.has(person.name) || Object.keys(person).length > 1);
+  yield ['the directory', [...shown].sort(), stored.map((person) => [person.name, person]).sort()];
+  const { groups } = await answerTo(client.ask({ op: 'groups', joined: true }));
+  const [own = [], joined = []] = [[...store.state.groups.values()], groups].map((list) =>
+    list
+      .filter((group) => group.joined)
+      .map(({ conversation, name, topic, owner, members }) => [conversation, name, topic, owner, members])
+      .sort(),
+  );
+  yield ['the list of groups', own, joined];
 }
 
 /** The user's messages that are stored, or shown as refused. */
@@ -107,8 +132,9 @@ async function* compareOpen(
   const pins = await answerTo(client.ask({ op: 'pins', conversation }));
   yield ['the list of pins', textsOf(details.pins), textsOf(pins.messages)];
   if (kind === 'group') {
+    const roleOf = (member: MemberEntry) => [member.name, member.owner];
     const { members } = await answerTo(client.members(name.slice(1)));
-    yield ['the list of members', details.members.map((one) => one.name), members.map((one) => one.name)];
+    yield ['the list of members', details.members.map(roleOf), members.map(roleOf)];
   }
   // The page reports a thread that it could not load.
   if (thread === null || thread.state === 'failed') return;

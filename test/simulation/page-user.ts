@@ -8,6 +8,7 @@ import type { ClientNetwork } from './client-network.ts';
 import type { Host } from './host.ts';
 import { PAGE_USERS, type PageStep } from './page-steps.ts';
 import { PageTab } from './page-tab.ts';
+import { PageVisitor } from './page-visitor.ts';
 
 const ROOMS = ['red', 'green', 'blue'];
 
@@ -24,17 +25,20 @@ export class PageUser {
   /** Direct messages that the page has accepted. */
   directMessages = 0;
   readonly #tab: PageTab;
+  readonly #visitor: PageVisitor;
   #written = 0;
 
   constructor({ name, host, network, ports, random }: PageUserOptions) {
     this.name = name;
-    this.#tab = new PageTab(name, {
+    const options = {
       nodes: ports.map((port) => ({ host: '127.0.0.1', port })),
       clock: host.clock,
       random,
       dialer: network.dialerOf(host),
-      secrets: { hex: (bytes) => hexOf(random, bytes) },
-    });
+      secrets: { hex: (bytes: number) => hexOf(random, bytes) },
+    };
+    this.#tab = new PageTab(name, options);
+    this.#visitor = new PageVisitor(options);
   }
 
   get app(): App {
@@ -80,6 +84,18 @@ export class PageUser {
       remove: () => chat.groups.change({ op: 'remove-member', group, user }),
       add: () => chat.groups.change({ op: 'add-member', group, user }),
       rename: () => chat.groups.change({ op: 'rename-group', group, name: room }),
+      'delete-group': () => chat.groups.change({ op: 'delete-group', group }),
+      describe: () => chat.groups.change({ op: 'describe-group', group, topic: `topic ${which}` }),
+      transfer: () => chat.groups.change({ op: 'transfer-group', group, user }),
+      gather: () =>
+        chat.groups.change({
+          op: 'open-conversation',
+          users: PAGE_USERS.filter((name) => name !== this.name).join(' '),
+        }),
+      prefer: () => chat.organizer.choose(conversation, { section: `section ${which}` }),
+      follow: () => chat.threads.mark({ conversation, sequence: thread }, { follow: which % 2 === 0 }),
+      status: () => client.request({ op: 'set-status', text: `status ${which}` }),
+      visitor: () => this.#visitor.comeOrGo(user, which % 2 === 0 ? `Vic ${which}` : null),
       'lose-session': () => this.#tab.loseSession(),
       reload: () => this.#tab.reload(),
       'go-offline': () => this.#tab.goOffline(),
