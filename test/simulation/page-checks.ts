@@ -1,5 +1,6 @@
 /** After a run, each chat page must show what the cluster has, without a reload. */
 import type { ConversationEntry, MemberEntry, MessageEntry } from '../../src/protocol/requests.ts';
+import { deletedAccountName } from '../../src/protocol/requests.ts';
 import { selectOpen } from '../../src/web/model/app-state.ts';
 import { type Conversation, isStored } from '../../src/web/model/conversations.ts';
 import type { App } from '../../src/web/session/app.ts';
@@ -50,6 +51,12 @@ async function* comparisonsOf({ app, directMessages }: PageUser): AsyncGenerator
     known.map((each) => [each.id, ...listed(each)]).sort(),
     conversations.map((each) => [each.conversation, ...listed(each)]).sort(),
   ];
+  const progressIn = (list: readonly (Conversation | ConversationEntry)[]) =>
+    list
+      .filter(({ kind, name }) => kind === 'direct' && name !== deletedAccountName)
+      .map(({ name, others }) => [name, others?.read])
+      .sort();
+  yield ['the progress of direct conversations', progressIn(known), progressIn(conversations)];
   yield* compareDirectory(app);
   const visible = state.outbox.filter(({ to }) => known.some(({ name }) => name === to));
   yield ['the outbox', visible.filter((entry) => entry.state.kind !== 'refused'), []];
@@ -80,6 +87,8 @@ async function* compareDirectory({ client, store }: App): AsyncGenerator<Compari
   const shown = store.state.people;
   const stored = people.filter((person) => shown.has(person.name) || Object.keys(person).length > 1);
   yield ['the directory', [...shown].sort(), stored.map((person) => [person.name, person]).sort()];
+  const { online } = await answerTo(client.ask({ op: 'online' }));
+  yield ['the list of who is online', [...store.state.online].sort(), online.map(({ name }) => name).sort()];
   const { groups } = await answerTo(client.ask({ op: 'groups', joined: true }));
   const [own = [], joined = []] = [[...store.state.groups.values()], groups].map((list) =>
     list
