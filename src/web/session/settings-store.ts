@@ -6,12 +6,13 @@ import type { Store } from './store.ts';
 
 const settingsKey = 'settings';
 const draftPrefix = 'draft.';
-/** Longer drafts are not stored. */
+/** Longer drafts last only as long as the page. */
 const maxDraftChars = 16_384;
 
 export class SettingsStore {
   readonly #store: Store<AppState>;
   readonly #storage: KeyValueStore;
+  readonly #longDrafts = new Map<string, string>();
 
   constructor(store: Store<AppState>, storage: KeyValueStore) {
     this.#store = store;
@@ -32,11 +33,16 @@ export class SettingsStore {
   }
 
   draft(address: string): string {
-    return this.#storage.get(this.#draftKey(address)) ?? '';
+    const key = this.#draftKey(address);
+    return this.#longDrafts.get(key) ?? this.#storage.get(key) ?? '';
   }
 
   setDraft(address: string, text: string): void {
-    this.#storage.set(this.#draftKey(address), text === '' || text.length > maxDraftChars ? null : text);
+    const key = this.#draftKey(address);
+    const isLong = text.length > maxDraftChars;
+    if (isLong) this.#longDrafts.set(key, text);
+    else this.#longDrafts.delete(key);
+    this.#storage.set(key, text === '' || isLong ? null : text);
   }
 
   /** Moves the drafts of renamed groups, unless another tab has done so. */
@@ -53,6 +59,7 @@ export class SettingsStore {
   }
 
   removeDrafts(): void {
+    this.#longDrafts.clear();
     for (const address of this.drafted) this.#storage.set(this.#draftKey(address), null);
   }
 
