@@ -25,7 +25,7 @@ const noPreferences: Preferences = {
 };
 
 export interface Conversation {
-  /** The cluster's id; `to:ADDRESS` until the first message. */
+  /** The cluster's id; a `provisionalId` until the first message. */
   readonly id: string;
   readonly kind: 'direct' | 'group' | 'lobby';
   /** Address to send to. */
@@ -59,8 +59,13 @@ function addressKind(address: string): Conversation['kind'] {
   return isGroupAddress(address) ? 'group' : 'direct';
 }
 
+/** The id of a conversation until the cluster knows it. A typed URL can have an address in another letter case. */
+export function provisionalId(address: string): string {
+  return `to:${address.toLowerCase()}`;
+}
+
 /** A conversation without messages, or not yet known. */
-export function newConversation(address: string, id = `to:${address}`): Conversation {
+export function newConversation(address: string, id = provisionalId(address)): Conversation {
   return {
     id,
     kind: addressKind(address),
@@ -137,7 +142,7 @@ export function mergeList(known: Conversations, entries: readonly ConversationEn
   const next = new Map<string, Conversation>();
   for (const entry of entries) {
     const { conversation: id, kind, name, lastSequence, lastIndex, read, others } = entry;
-    const old = known.get(id) ?? known.get(`to:${name}`);
+    const old = known.get(id) ?? known.get(provisionalId(name));
     const { window, marker, isMentioned } = old ?? newConversation(name);
     const last = Math.max(lastSequence, old?.lastSequence ?? 0);
     const seen = Math.max(read, old?.read ?? 0);
@@ -229,7 +234,7 @@ export function applyMessage(known: Conversations, arrival: ReceivedMessage): Co
   const { message, me, isSeen, isMentioned } = arrival;
   const address = addressOfMessage(message, me);
   const next = new Map(known);
-  const begun = known.get(`to:${address}`);
+  const begun = known.get(provisionalId(address));
   if (begun !== undefined) next.delete(begun.id);
   const old = known.get(message.conversation) ?? begun ?? newConversation(address);
   const isNew = message.sequence > old.lastSequence;

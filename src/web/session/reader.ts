@@ -19,6 +19,7 @@ import {
   markIncomplete,
   mergeList,
   newConversation,
+  provisionalId,
   type Renames,
   replaceConversation,
   withMarker,
@@ -236,7 +237,7 @@ export class Reader {
     const address = addressOfMessage(message, me);
     const isOwn = isWrittenBy(message, me);
     const open = this.#openConversation;
-    const isOpen = openId === message.conversation || open?.id === `to:${address}`;
+    const isOpen = openId === message.conversation || open?.id === provisionalId(address);
     const isSeen = isOpen && this.marks.isWatching && open?.window.hasNewer !== true;
     const isMentioned = !isOwn && mentionsUser(message.text, me);
     const isNew = message.sequence > (this.#state.conversations.get(message.conversation)?.lastSequence ?? 0);

@@ -61,6 +61,8 @@ t.test(
     t.equal(told.get('d:1:2')?.window.messages.length, 1);
     const listed = mergeList(begun, [entry()]);
     t.same([...listed.keys()], ['d:1:2', 'to:#lobby'], 'the lobby is always listed');
+    const typed = replaceConversation(none, newConversation('BOB'));
+    t.same([...take(typed, message()).keys()], ['d:1:2'], 'in any letter case');
     t.same([...mergeList(begun, []).keys()], ['to:bob', 'to:#lobby'], 'it is kept without messages');
   },
 );

@@ -2,7 +2,7 @@
 
 import { type ComponentChildren, createContext, type JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';
-import { type Conversation, newConversation } from '../../model/conversations.ts';
+import { type Conversation, provisionalId } from '../../model/conversations.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
 import { isPreviewable, toFileSource } from '../../platform/file-blobs.ts';
 import { hasKeyboard } from '../../platform/screen.ts';
@@ -36,8 +36,7 @@ export function AttachmentScope({ children }: { readonly children: ComponentChil
 /** Files that wait for the next message, by conversation. */
 export function useAttachment(conversation: Conversation, thread: ThreadRoot): Attachment {
   const key = `${conversation.id}/${thread}`;
-  // Its key until the cluster knows the conversation.
-  const firstKey = `${newConversation(conversation.name).id}/${thread}`;
+  const firstKey = `${provisionalId(conversation.name)}/${thread}`;
   const app = useApp();
   const texts = useTexts();
   const [all, setAll] = useContext(AttachedContext);
