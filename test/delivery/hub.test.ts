@@ -335,6 +335,22 @@ t.test('hub: a burst to a group of one slice takes several turns, and is a flood
   t.same(hub.floods.refresh(), []);
 });
 
+t.test('hub: the news of many deleted accounts takes several turns', async (t) => {
+  const readers = sliceReaders / 2;
+  const { hub, apply, publish, turn } = crowd(readers - 1);
+  const told: string[] = [];
+  hub.subscribe({ ...subscriber(1, []), changed: (change) => told.push(Object(change).freedName) });
+  const names = Array.from({ length: 100 }, (_, at) => `user${at + 2}`);
+  publish(
+    names
+      .flatMap((name, at) => apply(at + 2, { kind: 'delete-account', name }))
+      .filter(({ kind }) => kind === 'account-deleted'),
+  );
+  t.equal(told.length, unslicedPerTurn / readers);
+  while (turn() > 0);
+  t.same(told, names);
+});
+
 t.test('hub: direct messages are a flood when many wait behind a large event', async (t) => {
   const { hub, apply, publish } = crowd(sliceReaders + 1);
   publish(apply(1, textTo('#team', 'large')));
