@@ -39,9 +39,9 @@ export class Organizer {
     return this.choose(conversation, { unreadFrom: sequence });
   }
 
-  markRead(conversation: Conversation): void {
-    this.#reader.marks.markAll(conversation);
-    this.clearUnreadMark(conversation);
+  markRead(conversations: readonly Conversation[]): void {
+    this.#reader.marks.markAll(conversations);
+    for (const conversation of conversations) this.clearUnreadMark(conversation);
   }
 
   /** Nodes count nothing in a lobby without a read mark. Unread is then what was written since the account exists. */

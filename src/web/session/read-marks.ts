@@ -69,15 +69,21 @@ export class ReadMarks {
 
   markIfSeen(): void {
     const open = selectOpen(this.#store.state);
-    if (open !== null && this.isWatching && !open.window.hasNewer) this.markAll(open);
+    if (open !== null && this.isWatching && !open.window.hasNewer) this.markAll([open]);
   }
 
-  markAll({ id, lastSequence, read, unread }: Conversation): void {
-    if (lastSequence <= read && unread === 0) return;
-    this.#client.markRead(id, lastSequence);
-    this.#store.update((state) =>
-      changeConversation(state, id, (known) => applyReadMark(known, lastSequence)),
+  markAll(conversations: readonly Conversation[]): void {
+    const unmarked = conversations.filter(
+      ({ lastSequence, read, unread }) => lastSequence > read || unread > 0,
     );
+    if (unmarked.length === 0) return;
+    const next = new Map(this.#store.state.conversations);
+    for (const { id, lastSequence } of unmarked) {
+      this.#client.markRead(id, lastSequence);
+      const known = next.get(id);
+      if (known !== undefined) next.set(id, applyReadMark(known, lastSequence));
+    }
+    this.#store.set({ conversations: next });
   }
 
   /** For a message that arrived while the user was watching. */

@@ -33,7 +33,7 @@ export function ConversationMenu({ id }: { readonly id: string }): JSX.Element |
   const choose = (change: Partial<Preferences>) => (): void =>
     reportFailure(context, app.chat.organizer.choose(id, change));
   const hide = (): void => {
-    app.chat.organizer.markRead(conversation);
+    app.chat.organizer.markRead([conversation]);
     choose({ hiddenAt: conversation.lastSequence + 1 })();
     if (app.store.state.openId === id) location.hash = '#/';
   };
@@ -58,7 +58,7 @@ export function ConversationMenu({ id }: { readonly id: string }): JSX.Element |
         <MenuItem
           icon="check"
           label={texts.unread.markRead}
-          onChoose={() => app.chat.organizer.markRead(conversation)}
+          onChoose={() => app.chat.organizer.markRead([conversation])}
         />
       )}
       <hr />

@@ -37,7 +37,7 @@ export function UnreadPage(): JSX.Element {
   for (const id of byId.keys()) order.add(id);
   const shown = [...order].flatMap((id) => byId.get(id) ?? []);
   const markAll = (): void => {
-    for (const conversation of conversations) app.chat.organizer.markRead(conversation);
+    app.chat.organizer.markRead(conversations);
     for (const thread of threads) markThreadRead(context, thread);
   };
   const digests = [
@@ -202,7 +202,7 @@ function ConversationDigest({ conversation }: { readonly conversation: Conversat
       conversation={conversation}
       unread={unreadCount(conversation)}
       load={load}
-      onRead={() => app.chat.organizer.markRead(conversation)}
+      onRead={() => app.chat.organizer.markRead([conversation])}
     />
   );
 }
