@@ -47,6 +47,8 @@ export interface OutboxEntry extends Destination {
   readonly madeMs: number;
   /** Request number in the session, once sent. */
   readonly number: number | null;
+  /** The address in the request with that number. A repetition must be equal, although `to` follows a renamed group. */
+  readonly sentTo?: string;
   readonly state: OutboxState;
   /** Sequence of a received message that is probably this one, before its answer arrives. */
   readonly claimed: number | null;

@@ -177,14 +177,15 @@ export class Sender {
 
   async #send(entry: OutboxEntry): Promise<void> {
     if (this.#isStopped) return;
-    const { key, to, body } = entry;
+    const { key, body } = entry;
+    const to = entry.number === null ? entry.to : (entry.sentTo ?? entry.to);
     if (body.kind === 'file') return await this.#sendFile(entry);
     this.#pending.add(key);
     const manner = body.manner === undefined ? {} : { manner: body.manner };
     const replyTo = body.replyTo === null ? {} : { replyTo: body.replyTo };
     const trace = {
       ...(entry.number === null ? {} : { number: entry.number }),
-      numbered: (number: number) => this.#report(key, { number, state: { kind: 'sent' } }),
+      numbered: (number: number) => this.#report(key, { number, sentTo: to, state: { kind: 'sent' } }),
     };
     const reply = await this.#options.client.request(
       { op: 'send', to, text: body.text, ...replyTo, ...manner, ...threadOf(entry) },

@@ -143,6 +143,20 @@ t.test('app: messages written during an outage keep their order, whenever it end
   }
 });
 
+t.test('app: a message is repeated under its first address, although that was renamed', async (t) => {
+  const browser = new Browser();
+  const app = await browser.loggedIn();
+  browser.cluster.losesReplies = 1;
+  app.sendText({ to: 'bob' }, 'one');
+  await browser.clock.advance(3);
+  app.chat.sender.followRenames(new Map([['bob', 'renamed']]));
+  browser.unload();
+  browser.load();
+  await browser.clock.advance(500);
+  const addresses = browser.cluster.heard.flatMap(({ request }) => Object(request).to ?? []);
+  t.same(addresses, ['bob', 'bob']);
+});
+
 t.test('app: messages in flight during a reload of the page are sent once, in order', async (t) => {
   const browser = new Browser();
   const app = await browser.loggedIn();
