@@ -30,6 +30,8 @@ export class Channels {
   readonly #output: Output;
   readonly #account: Account;
   readonly #joined = new Map<ConversationId, Channel>();
+  /** The same channels, by lower-case name. */
+  readonly #byName = new Map<string, Channel>();
   /** The view's list of members at the last NAMES. The view replaces it when members change. */
   readonly #listed = new WeakSet<readonly NamedAccount[]>();
   /** Lower-case name of the channel that the running command changes. */
@@ -81,7 +83,6 @@ export class Channels {
   async reconcileAll(): Promise<void> {
     const { view, budgets } = this.#network;
     const groups = view.groupsOf(this.#account.id).toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    // Known channels first: a new group may have the name of one that is gone.
     for (const id of new Set([...this.#joined.keys(), lobby.id, ...groups.map((group) => group.id)])) {
       if (!(await this.#output.transport.drained())) return;
       const readMs = this.has(id) ? null : await this.#readTime(id);
@@ -98,24 +99,14 @@ export class Channels {
 
   /** `readMs`: the read marker, should the channel be new to the client. */
   reconcile(id: ConversationId, cause: Attribution = {}, readMs: number | null = null): void {
-    const known = this.#joined.get(id);
-    const current = this.#current(id);
-    if (current === undefined) {
-      this.#joined.delete(id);
-      if (known !== undefined) this.#write(known, [this.#partLine(known, this.#account.name, cause.comment)]);
-      return;
-    }
-    this.#joined.set(id, current);
-    this.#write(
-      known ?? current,
-      known === undefined ? this.#joinLines(current, readMs) : this.#changeLines(known, current, cause),
-    );
+    let displaced = this.#update(id, cause, readMs);
+    while (displaced !== undefined) displaced = this.#update(displaced.id, {}, null);
   }
 
   observe(event: GroupEvent): void {
     const channel = this.#joined.get(event.group);
     if (channel !== undefined && event.kind === 'member-left') {
-      if (event.account === this.#account.id) this.#joined.delete(channel.id);
+      if (event.account === this.#account.id) this.#forget(channel);
       this.#write(channel, this.#departureLines(channel, event));
     } else if (channel !== undefined && event.kind === 'member-joined') {
       this.#write(channel, this.#arrivalLines(channel, event.account));
@@ -125,6 +116,36 @@ export class Channels {
         event.kind === 'group-deleted' ? { comment: 'The group was deleted' } : event,
       );
     }
+  }
+
+  /** Returns the channel that the client had to leave, because it still knew that one under this one's name. */
+  #update(id: ConversationId, cause: Attribution, readMs: number | null): Channel | undefined {
+    const known = this.#joined.get(id);
+    const current = this.#current(id);
+    if (current === undefined) {
+      if (known !== undefined) this.#part(known, cause.comment);
+      return undefined;
+    }
+    if (known !== undefined) this.#forget(known);
+    const displaced = this.#byName.get(current.name.toLowerCase());
+    if (displaced !== undefined) this.#part(displaced, 'Another group has this name now');
+    this.#joined.set(id, current);
+    this.#byName.set(current.name.toLowerCase(), current);
+    this.#write(
+      known ?? current,
+      known === undefined ? this.#joinLines(current, readMs) : this.#changeLines(known, current, cause),
+    );
+    return displaced;
+  }
+
+  #part(channel: Channel, comment: string | undefined): void {
+    this.#forget(channel);
+    this.#write(channel, [this.#partLine(channel, this.#account.name, comment)]);
+  }
+
+  #forget({ id, name }: Channel): void {
+    this.#joined.delete(id);
+    this.#byName.delete(name.toLowerCase());
   }
 
   #current(id: ConversationId): Channel | undefined {
@@ -186,9 +207,12 @@ export class Channels {
   #arrivalLines(channel: Channel, id: AccountId): readonly Outgoing[] {
     const account = this.#network.view.accountById(id);
     if (account === undefined || id === this.#account.id) return [];
+    const lines = [joinLine(this.#network, this.#output, channel, account)];
     const away = awayLine(this.#network, account);
-    const showsAway = away.text !== undefined && this.#output.has('away-notify');
-    return [joinLine(this.#network, this.#output, channel, account), ...(showsAway ? [away] : [])];
+    if (away.text !== undefined && this.#output.has('away-notify')) lines.push(away);
+    // The view was ahead of this event when the client learned of the owner.
+    if (channel.owner === id) lines.push(this.#output.fromServer('MODE', [channel.name, '+o', account.name]));
+    return lines;
   }
 
   #departureLines(
