@@ -1,6 +1,8 @@
 /** The conversations of somebody who has been in the team for years. */
+import { readFileSync } from 'node:fs';
 import t, { type Test } from 'tap';
 import { populate } from '../../scripts/support/bench/population.ts';
+import { lobbyId } from '../../src/chat/conversations/conversation.ts';
 import { connect } from '../../src/client/index.ts';
 import { hashOf } from '../../src/web/model/route.ts';
 import { peoplePerStep } from '../../src/web/model/sections.ts';
@@ -59,6 +61,21 @@ await inBrowser({ label: 'conversations' }, async (env) => {
     const thread = page.getByRole('region', { name: 'Thread' });
     for (const name of ['Unfollow', 'Follow', 'Unfollow'])
       await thread.getByRole('button', { name, exact: true }).click();
+    t.same(errors, []);
+  });
+
+  t.test('page: the gallery closes when its image is deleted', async (t) => {
+    const { page, errors } = await registerOn(env, 'uma', 1);
+    const client = connect({ nodes: env.cluster.httpAddresses });
+    t.teardown(() => client.close());
+    await client.login('uma', password);
+    const buffer = readFileSync(new URL('../../src/web/app-icon.png', import.meta.url));
+    await page.locator('#attach').setInputFiles({ name: 'icon.png', mimeType: 'image/png', buffer });
+    await page.getByRole('button', { name: 'Send', exact: true }).click();
+    await page.getByRole('button', { name: /Enlarge/ }).click();
+    await page.getByRole('dialog').getByAltText('icon.png').waitFor();
+    await client.ask({ op: 'delete-message', conversation: lobbyId, sequence: 1 });
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
     t.same(errors, []);
   });
 

@@ -3,7 +3,13 @@
 import { isGroupAddress } from '../../base/addresses.ts';
 import type { ConversationEntry, MessageEntry } from '../../protocol/requests.ts';
 import { deletedAccountName } from '../../protocol/requests.ts';
-import { appendReceived, emptyWindow, type MessageWindow, newestWindow } from './message-window.ts';
+import {
+  appendReceived,
+  emptyWindow,
+  type MessageWindow,
+  newestWindow,
+  withoutExpired,
+} from './message-window.ts';
 import { countReply } from './threads.ts';
 
 /** Sorts `sprint-2` before `sprint-10`. */
@@ -33,6 +39,8 @@ export interface Conversation {
   /** The other members of a group without a name; otherwise null. */
   readonly people: readonly string[] | null;
   readonly preferences: Preferences;
+  /** Retention has removed the messages below it. */
+  readonly firstSequence: number;
   readonly lastSequence: number;
   readonly lastIndex: number;
   /** The user's read mark. */
@@ -72,6 +80,7 @@ export function newConversation(address: string, id = provisionalId(address)): C
     name: address,
     people: null,
     preferences: noPreferences,
+    firstSequence: 1,
     lastSequence: 0,
     lastIndex: 0,
     read: 0,
@@ -143,7 +152,9 @@ export function mergeList(known: Conversations, entries: readonly ConversationEn
   for (const entry of entries) {
     const { conversation: id, kind, name, lastSequence, lastIndex, read, others } = entry;
     const old = known.get(id) ?? known.get(provisionalId(name));
-    const { window, marker, isMentioned } = old ?? newConversation(name);
+    const { window: loaded, marker, isMentioned } = old ?? newConversation(name);
+    const firstSequence = Math.max(entry.firstSequence ?? 1, old?.firstSequence ?? 1);
+    const window = withoutExpired(loaded, firstSequence);
     const last = Math.max(lastSequence, old?.lastSequence ?? 0);
     const seen = Math.max(read, old?.read ?? 0);
     // The page counts better if the list lacks the newest messages, and in a lobby without a read mark, where nodes do not count.
@@ -157,6 +168,7 @@ export function mergeList(known: Conversations, entries: readonly ConversationEn
       name,
       people: entry.people ?? null,
       preferences: entry.preferences ?? noPreferences,
+      firstSequence,
       lastSequence: last,
       lastIndex: Math.max(lastIndex, old?.lastIndex ?? 0),
       read: seen,
@@ -165,7 +177,7 @@ export function mergeList(known: Conversations, entries: readonly ConversationEn
       isMentioned: isMentioned && left > 0,
       others: latestProgress(old?.others ?? null, others),
       window: markIncomplete(window, last),
-      marker,
+      marker: marker !== null && marker >= firstSequence ? marker : null,
     });
   }
   for (const old of known.values()) {
@@ -197,6 +209,13 @@ export function findRenamedGroups(known: Conversations, next: Conversations): Re
       const after = next.get(id)?.name ?? name;
       return kind === 'group' && after !== name ? [[name, after] as const] : [];
     }),
+  );
+}
+
+/** Whether retention has removed messages of a known conversation. */
+export function haveMessagesExpired(known: Conversations, next: Conversations): boolean {
+  return [...known.values()].some(
+    ({ id, firstSequence }) => (next.get(id)?.firstSequence ?? 1) > firstSequence,
   );
 }
 

@@ -88,6 +88,18 @@ export function trimWindow(window: MessageWindow, limit: number): MessageWindow 
   return { messages: window.messages.slice(-limit), hasOlder: true, hasNewer: false };
 }
 
+/** Without the messages below `first`, which retention has removed. As on the nodes, replies to a removed root are ordinary messages. */
+export function withoutExpired(window: MessageWindow, first: number): MessageWindow {
+  const isAffected = ({ sequence, thread }: MessageEntry): boolean => (thread ?? sequence) < first;
+  if (first === 1 || !window.messages.some(isAffected)) return window;
+  const unthreaded = ({ thread: _thread, ...message }: MessageEntry): MessageEntry => message;
+  const messages = window.messages
+    .filter(({ sequence }) => sequence >= first)
+    .map((message) => (isAffected(message) ? unthreaded(message) : message));
+  if (messages.length === 0 && window.hasNewer) return emptyWindow;
+  return { ...window, messages, hasOlder: window.hasOlder && (messages[0]?.sequence ?? first) > first };
+}
+
 /** A binary search, because the messages of a thread have gaps. */
 function placeOf({ messages }: MessageWindow, sequence: number): number | null {
   let [low, high] = [0, messages.length];

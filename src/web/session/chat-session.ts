@@ -94,6 +94,7 @@ export class ChatSession {
         this.sender.followRenames(renames);
         hooks.onRenamed(renames);
       },
+      onExpired: () => void Promise.all([this.threads.list(), this.details.reload()]),
       onNewMessage: (arrived) => void this.#receive(arrived),
       onUnknownGroup: (address) => void this.router.offerToJoin(address),
     });

@@ -21,6 +21,8 @@ const perConnectionMs = 4;
  */
 export const refreshesPerList = 20;
 export const longListConversations = 250;
+/** The list is loaded this often in any case: only it tells which messages retention has removed. */
+export const expiryCheckMs = 3_600_000;
 
 export interface ListRefresherOptions extends Pick<SessionPorts, 'clock' | 'random'> {
   readonly client: Pick<Client, 'ask' | 'crowd'>;
@@ -36,9 +38,11 @@ export class ListRefresher {
   readonly #progress = new Reloader(() => this.#loadProgress());
   #timer: Timer | null = null;
   #refreshes = 0;
+  #expiryCheckedMs: number;
 
   constructor(options: ListRefresherOptions) {
     this.#options = options;
+    this.#expiryCheckedMs = options.clock.monotonicMs();
     options.events.onEvent((event) => this.#received(event));
   }
 
@@ -56,8 +60,13 @@ export class ListRefresher {
   }
 
   #refresh(): void {
-    const { client, store, reader } = this.#options;
+    const { client, store, reader, clock } = this.#options;
     if (store.state.node === null) return;
+    if (clock.monotonicMs() - this.#expiryCheckedMs >= expiryCheckMs) {
+      this.#expiryCheckedMs = clock.monotonicMs();
+      void reader.list();
+      return;
+    }
     this.#refreshes += 1;
     const isCheap = client.crowd === 0 && store.state.conversations.size < longListConversations;
     if (isCheap || !store.state.isListLoaded || this.#refreshes % refreshesPerList === 0) reader.refresh();

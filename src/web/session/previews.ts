@@ -16,8 +16,10 @@ export async function loadPreviews(
   store: Store<AppState>,
   loadNewest: (conversation: Conversation, limit: number) => Promise<readonly MessageEntry[] | null>,
 ): Promise<void> {
-  const lacksPreview = ({ id, window, lastSequence }: Conversation): boolean =>
-    window.messages.length === 0 ? lastSequence > 0 : window.hasNewer && id !== store.state.openId;
+  const lacksPreview = ({ id, window, firstSequence, lastSequence }: Conversation): boolean =>
+    window.messages.length === 0
+      ? lastSequence >= firstSequence
+      : window.hasNewer && id !== store.state.openId;
   const load = async (conversation: Conversation): Promise<void> => {
     const { id, lastSequence, preferences } = conversation;
     const unread = lastSequence + 1 - (firstUnreadOf(conversation) ?? lastSequence);

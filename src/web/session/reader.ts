@@ -15,6 +15,7 @@ import {
   type Conversation,
   findByAddress,
   findRenamedGroups,
+  haveMessagesExpired,
   isWrittenBy,
   markIncomplete,
   mergeList,
@@ -35,6 +36,7 @@ import {
   prependOlder,
   trimWindow,
   windowAround,
+  withoutExpired,
 } from '../model/message-window.ts';
 import { applyOwnMessage, removeEntry, withoutListed } from '../model/outbox.ts';
 import { removeTyping } from '../model/presence.ts';
@@ -67,6 +69,8 @@ export interface ReaderOptions {
   readonly onNewMessage: (arrived: NewMessage) => void;
   /** Called before the new name is shown. */
   readonly onRenamed: (renames: Renames) => void;
+  /** Retention has removed messages, with their pins and threads. */
+  readonly onExpired: () => void;
   /** The user opened a group without being a member. */
   readonly onUnknownGroup: (address: string) => void;
 }
@@ -125,6 +129,10 @@ export class Reader {
     const outbox = committed.reduce((rest, { key }) => removeEntry(rest, key), unlisted);
     this.marks.update((state) => ({ ...state, conversations: after, outbox, isListLoaded: true }));
     this.#updateOpenId();
+    if (haveMessagesExpired(before, after)) {
+      this.#options.onExpired();
+      if (this.#openConversation?.window === emptyWindow) this.#reloadOpen();
+    }
     // The conversation was opened before the list was loaded.
     if (wanted !== undefined) await this.open(wanted);
     await loadPreviews(this.#options.store, (conversation, limit) => this.#history(conversation, { limit }));
@@ -297,10 +305,15 @@ export class Reader {
     const known = this.#state.conversations.get(id);
     if (known === undefined || known.window.messages.length === 0) return;
     this.#updateWindow(id, () => emptyWindow);
-    if (id !== this.#state.openId) return;
+    if (id === this.#state.openId) this.#reloadOpen();
+  }
+
+  #reloadOpen(): void {
+    const open = this.#openConversation;
+    if (open === null) return;
     this.#view += 1;
     this.#setLoading('newer', false);
-    void this.#loadFirst({ ...known, marker: null });
+    void this.#loadFirst({ ...open, marker: null });
   }
 
   /** After a reload of the list, the open conversation may have its real id, or be gone. */
@@ -351,7 +364,7 @@ export class Reader {
 
   #updateWindow(id: string, change: (window: MessageWindow) => MessageWindow): void {
     this.#updateConversation(id, (known) => {
-      const window = change(known.window);
+      const window = withoutExpired(change(known.window), known.firstSequence);
       return window === known.window ? known : { ...known, window };
     });
   }

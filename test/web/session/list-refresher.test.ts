@@ -4,6 +4,7 @@ import type { ClientEvent, EventListener } from '../../../src/client/types.ts';
 import { type AppState, defaultSettings, initialState } from '../../../src/web/model/app-state.ts';
 import { mergeList } from '../../../src/web/model/conversations.ts';
 import {
+  expiryCheckMs,
   ListRefresher,
   longListConversations,
   refreshesPerList,
@@ -15,7 +16,13 @@ import { entry } from '../model/samples.ts';
 const team = entry({ conversation: 'g:1', kind: 'group', name: '#team', others: null });
 const others = { delivered: 3, read: 2 };
 
-function openPage({ crowd = 0, isOld = false, directs = 0, awaitedGroup = null as string | null }) {
+function openPage({
+  crowd = 0,
+  isOld = false,
+  isRead = false,
+  directs = 0,
+  awaitedGroup = null as string | null,
+}) {
   const asked: string[] = [];
   const listeners: EventListener[] = [];
   const ask = async ({ conversation }: { conversation: string }) => {
@@ -45,7 +52,7 @@ function openPage({ crowd = 0, isOld = false, directs = 0, awaitedGroup = null a
     store,
     clock,
     random: seededRandom(1),
-    reader: { list, refresh: list, awaitedGroup },
+    reader: { list, refresh: isRead ? () => undefined : list, awaitedGroup },
   }).start();
   const tell = async (event: object) => {
     for (const listener of listeners) listener({ ev: 'group', conversation: 'g:1', ...event } as ClientEvent);
@@ -81,3 +88,9 @@ t.test(
     }
   },
 );
+
+t.test('list: a page with nothing unread still learns of expired messages', async (t) => {
+  const { clock, asked } = openPage({ isRead: true });
+  await clock.advance(2.5 * expiryCheckMs);
+  t.same(asked, ['list', 'list']);
+});

@@ -49,6 +49,7 @@ class ChatSession {
       client,
       store: this.store,
       onNewMessage: () => undefined,
+      onExpired: () => this.heard.push('expired'),
       onRenamed: (renames) => this.heard.push([...renames].map((names) => names.join(' → ')).join()),
       onUnknownGroup: (address) => this.heard.push(`stranger ${address}`),
     });
@@ -324,4 +325,40 @@ t.test('reader: the first list of a session repeats the read marks that the clus
   await chat.reader.list();
   await chat.reader.list();
   t.same(chat.heard, ['read d:1:2 3']);
+});
+
+t.test('reader: messages that retention has removed leave the page with the next list', async (t) => {
+  const chat = new ChatSession();
+  const open = () => chat.store.state.conversations.get('d:1:2');
+  chat.conversations = [entry()];
+  chat.messages = [message(), message({ sequence: 2 }), message({ sequence: 3, thread: 1, replyTo: 1 })];
+  await chat.reader.list();
+  const answer = chat.hold();
+  const outdated = chat.reader.open('bob');
+  chat.answer = Promise.resolve();
+  chat.conversations = [entry({ firstSequence: 3, read: 2, unread: 1 })];
+  await chat.reader.list();
+  answer();
+  await outdated;
+  t.same(open()?.window.messages, [message({ sequence: 3, replyTo: 1 })], 'a reply outlives its thread');
+  t.match(open(), { unread: 1, marker: 3, window: { hasOlder: false } });
+  await chat.reader.list();
+  t.same(chat.heard, ['expired']);
+  chat.conversations = [entry({ firstSequence: 4, read: 3, unread: 0 })];
+  await chat.reader.list();
+  t.same([chat.texts('d:1:2'), chat.unread('d:1:2')], [[], 0]);
+});
+
+t.test('reader: if all shown messages of the past have expired, the newest are loaded', async (t) => {
+  const chat = new ChatSession();
+  chat.conversations = [entry({ lastSequence: 500 })];
+  chat.messages = [message()];
+  await chat.reader.list();
+  await chat.reader.open('bob');
+  chat.conversations = [entry({ firstSequence: 500, lastSequence: 500, read: 499, unread: 1 })];
+  chat.messages = [message({ sequence: 500 })];
+  await chat.reader.list();
+  await settle();
+  t.same(chat.texts('d:1:2'), ['text 500']);
+  t.match(chat.store.state.conversations.get('d:1:2')?.window, { hasOlder: false, hasNewer: false });
 });

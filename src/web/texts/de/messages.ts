@@ -6,6 +6,7 @@ export const messagesTexts: typeof english.messagesTexts = {
     none: 'Wähle eine Unterhaltung aus der Liste.',
     messages: (name) => `Nachrichten: ${name}`,
     start: 'Hier beginnt die Unterhaltung.',
+    expired: 'Ältere Nachrichten wurden nach Ablauf ihrer Frist gelöscht.',
     startLobby: 'Das ist die Lobby, hier lesen alle mit. Sag Hallo oder beginne eine eigene Unterhaltung.',
     startGroup: 'Deine Gruppe steht. Hol andere dazu und sag ihnen, worum es geht.',
     addPeople: 'Personen hinzufügen',
@@ -119,6 +120,8 @@ export const messagesTexts: typeof english.messagesTexts = {
     last: (time) => `Zuletzt ${time}`,
     follow: 'Folgen',
     unfollow: 'Nicht mehr folgen',
+    expired:
+      'Die Frist der ersten Nachricht dieses Threads ist abgelaufen. Neuere Antworten stehen in der Unterhaltung.',
     close: 'Thread schließen',
     empty: 'Hier erscheinen Threads, in denen du schreibst oder erwähnt wirst.',
   },

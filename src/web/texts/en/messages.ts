@@ -4,6 +4,7 @@ export const messagesTexts = {
     none: 'Choose a conversation from the list.',
     messages: (name: string) => `Messages: ${name}`,
     start: 'This is the beginning of the conversation.',
+    expired: 'Older messages were deleted at the end of their retention period.',
     startLobby: 'This is the lobby, which everyone can read. Say hello, or start a conversation of your own.',
     startGroup: 'Your group is ready. Bring people in and tell them what it is for.',
     addPeople: 'Add people',
@@ -117,6 +118,8 @@ export const messagesTexts = {
     last: (time: string) => `Last reply ${time}`,
     follow: 'Follow',
     unfollow: 'Unfollow',
+    expired:
+      'The retention period of this thread’s first message has ended. Newer replies are in the conversation.',
     close: 'Close thread',
     empty: 'Threads that you start, reply to or are mentioned in appear here.',
   },

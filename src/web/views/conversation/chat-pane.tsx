@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { selectOpen } from '../../model/app-state.ts';
 import { addressOrId, type Conversation } from '../../model/conversations.ts';
+import { emptyWindow } from '../../model/message-window.ts';
 import { hashOf, routeIn } from '../../model/route.ts';
 import type { OpenThread } from '../../model/threads.ts';
 import { findFollowed } from '../../model/threads.ts';
@@ -53,7 +54,9 @@ function ThreadColumn({
 }): JSX.Element {
   const context = useViewContext();
   const { app, texts } = context;
-  const { root, messages, marker, state } = thread;
+  const { root, marker, state } = thread;
+  const hasExpired = root < conversation.firstSequence;
+  const { messages } = hasExpired ? emptyWindow : thread;
   const isFollowed = useSelect(
     ({ followedThreads }) => findFollowed(followedThreads, conversation.id, root) !== null,
   );
@@ -83,7 +86,10 @@ function ThreadColumn({
           onClick={() => openConversation(app, addressOrId(conversation))}
         />
       </header>
-      {state === 'failed' && <LoadFailure onRetry={() => void app.chat.threads.open(conversation, root)} />}
+      {hasExpired && <p class="hint load-failure">{texts.threads.expired}</p>}
+      {state === 'failed' && !hasExpired && (
+        <LoadFailure onRetry={() => void app.chat.threads.open(conversation, root)} />
+      )}
     </MessageColumn>
   );
 }

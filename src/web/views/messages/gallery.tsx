@@ -1,12 +1,12 @@
 /** The loaded images of a conversation, one at a time. A click switches between fitted and natural size. */
 
 import type { JSX } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import { safeFileName } from '../../../protocol/file-name.ts';
 import type { MessageEntry } from '../../../protocol/requests.ts';
 import { mergeMessages } from '../../model/threads.ts';
 import { isPreviewable } from '../../platform/file-blobs.ts';
-import { useViewContext } from '../context.ts';
+import { useClose, useSelect, useViewContext } from '../context.ts';
 import { DialogFrame } from '../controls/dialog-frame.tsx';
 import { Icon, IconButton } from '../controls/icons.tsx';
 import { useLoaded } from '../controls/use-loaded.ts';
@@ -14,21 +14,29 @@ import { authorOf } from '../labels.ts';
 
 export function Gallery({ first }: { readonly first: MessageEntry }): JSX.Element | null {
   const context = useViewContext();
-  const { app, texts, formats, media } = context;
+  const { texts, formats, media } = context;
+  const close = useClose();
+  const conversation = useSelect((state) => state.conversations.get(first.conversation));
+  const thread = useSelect((state) =>
+    state.thread?.conversation === first.conversation ? state.thread : null,
+  );
   const images = useMemo(() => {
-    const loaded = app.store.state.conversations.get(first.conversation)?.window.messages ?? [];
-    return mergeMessages(
-      loaded.filter(({ file }) => file !== undefined && isPreviewable(file)),
-      [first],
+    const own = thread?.messages.find(({ sequence }) => sequence === first.sequence) ?? first;
+    return mergeMessages(conversation?.window.messages ?? [], [own]).filter(
+      ({ sequence, file }) =>
+        file !== undefined && isPreviewable(file) && sequence >= (conversation?.firstSequence ?? 1),
     );
-  }, [first]);
-  const [at, setAt] = useState(images.findIndex(({ sequence }) => sequence === first.sequence));
+  }, [first, conversation, thread]);
+  const [shown, setShown] = useState(first.sequence);
   const [isNatural, setNatural] = useState(false);
-  const message = images[at] ?? first;
-  const { file } = message;
+  const at = images.findIndex(({ sequence }) => sequence === shown);
+  const message = images[at];
+  const file = message?.file;
   const address = useLoaded(file === undefined ? null : media.image(file))?.address ?? null;
-  if (file === undefined) return null;
-  const move = (step: number): void => setAt((at + step + images.length) % images.length);
+  // The image was deleted meanwhile.
+  useEffect(() => void (file === undefined && close()), [file]);
+  if (message === undefined || file === undefined) return null;
+  const move = (step: number): void => setShown(images.at((at + step) % images.length)?.sequence ?? shown);
   return (
     <DialogFrame
       title={file.name}

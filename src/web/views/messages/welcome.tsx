@@ -34,8 +34,9 @@ export function Welcome({ conversation }: { readonly conversation: Conversation 
   if (canModerate) steps.push(['invite', chat.addPeople, { kind: 'group', tab: 'members' }]);
   if (canModerate && group?.topic === undefined)
     steps.push(['edit', chat.setTopic, { kind: 'group', tab: 'about' }]);
-  const groupLead =
-    group?.description ?? (canModerate && conversation.lastSequence === 0 ? chat.startGroup : chat.start);
+  const hasExpired = conversation.firstSequence > 1;
+  const start = canModerate && conversation.lastSequence === 0 ? chat.startGroup : chat.start;
+  const groupLead = group?.description ?? (hasExpired ? '' : start);
   return (
     <article class="welcome">
       <ConversationIcon conversation={conversation} />
@@ -43,6 +44,7 @@ export function Welcome({ conversation }: { readonly conversation: Conversation 
       <MessageText
         text={isLobby ? chat.startLobby : isPersonal(conversation) ? chat.startPersonal : groupLead}
       />
+      {hasExpired && <p class="hint">{chat.expired}</p>}
       <div class="next-steps">
         {steps.map(([icon, label, dialog], at) => (
           <button
