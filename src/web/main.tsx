@@ -58,11 +58,13 @@ const app = App.open(
     tab: openKeyValueStore(() => sessionStorage),
     browser: openKeyValueStore(() => localStorage),
     claim: (session) => tabSessions.claim(session),
-    notify,
+    notify: (notice, playsSound) => void notify(notice, playsSound),
     push: browserPush,
   },
   { schedule: beforeNextFrame, startsAtLogin: link?.kind === 'reset' },
 );
+
+window.addEventListener('storage', () => app.settings.reload());
 
 // Unconfirmed messages survive a reload, but not a closed tab. Other changes survive neither.
 window.addEventListener('beforeunload', (event) => {

@@ -5,6 +5,7 @@ import { connect } from '../../src/client/index.ts';
 import { logInOn, openConversation } from '../harness/chat-page.ts';
 import { until } from '../harness/until.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
+import { setWindow } from './support/steps.ts';
 
 /** Whether the newest message with the text is completely visible. */
 function isInView(page: Page, text: string): Promise<boolean> {
@@ -18,15 +19,6 @@ function isInView(page: Page, text: string): Promise<boolean> {
 
 const inView = (page: Page, text: string) =>
   until(`"${text}" is on the screen`, screenMs, () => isInView(page, text));
-
-/** Playwright keeps every page visible and focused. */
-async function setWindow(page: Page, state: 'hidden' | 'unfocused' | 'focused'): Promise<void> {
-  await page.evaluate(`
-    Object.defineProperty(document, 'hidden', { value: ${state === 'hidden'}, configurable: true });
-    document.hasFocus = () => ${state === 'focused'};
-    document.dispatchEvent(new Event('visibilitychange'));
-  `);
-}
 
 async function type(page: Page, ...lines: readonly string[]): Promise<void> {
   await page.locator('#composer').click();

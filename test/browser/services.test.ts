@@ -10,20 +10,8 @@ import { browserKeys } from '../gateway/push/support/browser-keys.ts';
 import { makeAdministrator } from '../harness/administrator.ts';
 import { until } from '../harness/until.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
+import { notifications, recordShown } from './support/notifications.ts';
 import { Person, password } from './support/person.ts';
-
-const notifications = `navigator.serviceWorker.ready.then((worker) => worker.getNotifications())
-  .then((all) => all.map(({ title, body }) => title + ': ' + body))`;
-/** Chromium drops a notification if `getNotifications` runs while it is being shown, so tests poll this list instead. */
-const recordShown = `{
-  globalThis.shownTexts = [];
-  const { showNotification } = ServiceWorkerRegistration.prototype;
-  ServiceWorkerRegistration.prototype.showNotification = async function (title, options) {
-    await showNotification.call(this, title, options);
-    shownTexts.push(title + ': ' + options.body);
-  };
-  undefined;
-}`;
 
 await inBrowser(
   { label: 'services', nodes: 1, config: { previews: { enabled: true, allowPrivate: true } } },

@@ -3,7 +3,9 @@ import t from 'tap';
 import { logInOn, openConversation } from '../harness/chat-page.ts';
 import { NativeClient } from '../harness/native-client.ts';
 import { until } from '../harness/until.ts';
-import { inBrowser } from './support/browser-cluster.ts';
+import { inBrowser, screenMs } from './support/browser-cluster.ts';
+import { notifications, recordShown } from './support/notifications.ts';
+import { jumpTo, registerOn, setWindow } from './support/steps.ts';
 
 /** Waits for the chat, and returns the tab's stored session. */
 async function sessionOf(page: Page): Promise<string> {
@@ -48,6 +50,33 @@ await inBrowser({ label: 'tabs', nodes: 1 }, async (env) => {
     await until('the session has ended', 10_000, async () => !(await isValid(closed)));
     t.same([await isValid(open), await isValid(third)], [true, true]);
     t.ok(await isValid(await sessionOf(await openTab(closed))), 'the restored tab is logged in');
+    t.same(errors, []);
+  });
+
+  t.test('tabs: they share their settings, and none notifies of what another shows', async (t) => {
+    const { page: front, context, errors } = await registerOn(env, 'nia', 1);
+    const { page: back } = await env.open(env.url(1), { context });
+    await sessionOf(back);
+    await setWindow(back, 'hidden');
+    await back.evaluate(recordShown);
+    await context.grantPermissions(['notifications']);
+    await front.evaluate('void (PushManager.prototype.subscribe = () => Promise.reject())');
+    const writer = await NativeClient.join(env.cluster.node(1).httpPort, 'olaf');
+    t.teardown(() => writer.close());
+    const waitFor = (script: string) => until(script, screenMs, () => back.evaluate<boolean>(script));
+    for (const to of ['#lobby', 'nia']) await writer.change({ op: 'send', to, text: 'hello' });
+    await front.getByRole('button', { name: 'Notify me' }).click();
+    await back.getByRole('button', { name: 'Notify me' }).waitFor({ state: 'detached' });
+    await waitFor(
+      'navigator.locks.query().then(({ held }) => held.some(({ name }) => /watched lobby/.test(name)))',
+    );
+
+    await writer.change({ op: 'send', to: '#lobby', text: '@nia seen' });
+    await writer.change({ op: 'send', to: 'nia', text: 'unseen' });
+    await waitFor('shownTexts.length > 0');
+    t.same(await back.evaluate('shownTexts'), ['olaf: unseen']);
+    await jumpTo(front, 'olaf');
+    await waitFor(`${notifications}.then((all) => all.length === 0)`);
     t.same(errors, []);
   });
 

@@ -3,6 +3,7 @@ import t from 'tap';
 import { until } from '../harness/until.ts';
 import { violationsOf } from './support/accessibility.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
+import { recordShown } from './support/notifications.ts';
 import { jumpTo, mark, registerOn, say } from './support/steps.ts';
 
 /** As on Android, where only a service worker can show notifications. */
@@ -16,21 +17,20 @@ const refuseNotifications = `{
   };
 }`;
 
-const isNotified = `navigator.serviceWorker.ready
-  .then((worker) => worker.getNotifications())
-  .then((all) => all.some(({ title }) => title === 'cleo'))`;
-
 await inBrowser({ label: 'writing' }, async (env) => {
   t.test('page: messages are edited, deleted and reacted to by keyboard, and others see it', async (t) => {
     const cleo = await registerOn(env, 'cleo', 3);
     const dan = await registerOn(env, 'dan', 1);
     await dan.context.grantPermissions(['notifications']);
-    await dan.page.evaluate(refuseNotifications);
+    await dan.page.evaluate(refuseNotifications + recordShown);
     await dan.page.getByRole('button', { name: 'Settings', exact: true }).click();
     await dan.page.getByRole('checkbox', { name: 'Notifications' }).check();
     await dan.page.keyboard.press('Escape');
     await jumpTo(cleo.page, 'dan');
     await say(cleo.page, 'one tpyo');
+    await until('the service worker notifies', screenMs, () =>
+      dan.page.evaluate<boolean>("shownTexts.includes('cleo: one tpyo')"),
+    );
     await say(cleo.page, 'to be gone');
     await mark(cleo.page, 'to be gone', 'delivered');
     await dan.page.getByRole('link', { name: /^cleo/ }).click();
@@ -76,7 +76,6 @@ await inBrowser({ label: 'writing' }, async (env) => {
     );
     t.same(await violationsOf(dan.page), []);
 
-    await until('the service worker notifies', screenMs, () => dan.page.evaluate<boolean>(isNotified));
     t.equal(await dan.page.evaluate('document.cookie'), '', 'scripts cannot read the login cookie');
     const tab = await env.open(env.url(1, '#/cleo'), { context: dan.context });
     await tab.page.getByRole('article').filter({ hasText: 'one typo' }).waitFor();

@@ -1,8 +1,12 @@
 /** Desktop notifications. A click opens the conversation. */
+import { routeIn } from '../model/route.ts';
+import type { ThreadRoot } from '../model/threads.ts';
 import type { Notice } from '../session/ports.ts';
 
-export function notify({ title, text, tag, hash }: Notice, playsSound: boolean): void {
-  if (!('Notification' in window) || Notification.permission !== 'granted') return;
+export async function notify({ title, text, tag, hash }: Notice, playsSound: boolean): Promise<void> {
+  if (!isPermitted()) return;
+  const { held = [] } = await navigator.locks.query();
+  if (held.some(({ name }) => name === watchLock(tag, threadIn(hash)))) return;
   // Browsers let a page play sound only after a click or key press; until then the system's sound serves.
   const chimes = playsSound && navigator.userActivation.hasBeenActive;
   if (chimes)
@@ -14,13 +18,48 @@ export function notify({ title, text, tag, hash }: Notice, playsSound: boolean):
     data: hash,
     silent: chimes || !playsSound,
   };
-  void show(title, options);
+  await show(title, options);
+}
+
+/** The user sees the newest messages there, until the result is called. Their notification closes, and no tab shows another. */
+export function watch(conversation: string, thread: ThreadRoot): () => void {
+  let end = (): void => undefined;
+  if (!isPermitted()) return end;
+  const ended = new Promise<void>((resolve) => {
+    end = resolve;
+  });
+  void navigator.locks.request(watchLock(conversation, thread), { mode: 'shared' }, () => ended);
+  void dismiss(conversation, thread);
+  return end;
+}
+
+function isPermitted(): boolean {
+  return canNotify() && Notification.permission === 'granted';
+}
+
+function watchLock(conversation: string, thread: ThreadRoot): string {
+  return `conclave.watched ${conversation} ${thread}`;
+}
+
+function threadIn(hash: string): ThreadRoot {
+  const route = routeIn(hash);
+  return route.kind === 'conversation' ? (route.thread ?? null) : null;
+}
+
+async function dismiss(tag: string, thread: ThreadRoot): Promise<void> {
+  const shown = (await (await activeWorker())?.getNotifications({ tag })) ?? [];
+  for (const notification of shown) if (threadIn(String(notification.data)) === thread) notification.close();
+}
+
+async function activeWorker(): Promise<ServiceWorkerRegistration | null> {
+  const worker = await navigator.serviceWorker?.getRegistration().catch(() => undefined);
+  return worker?.active ? worker : null;
 }
 
 /** By the service worker if there is one: only it can notify on Android, and it then knows what a push would repeat. */
 async function show(title: string, options: NotificationOptions): Promise<void> {
-  const worker = await navigator.serviceWorker?.getRegistration().catch(() => undefined);
-  if (worker?.active) return await worker.showNotification(title, options);
+  const worker = await activeWorker();
+  if (worker !== null) return await worker.showNotification(title, options);
   const notification = new Notification(title, options);
   notification.onclick = () => {
     window.focus();

@@ -25,6 +25,13 @@ export class SettingsStore {
     this.#storage.set(settingsKey, JSON.stringify(settings));
   }
 
+  /** Call when another tab has changed the storage. */
+  reload(): void {
+    const settings = readSettings(this.#storage);
+    if (JSON.stringify(settings) !== JSON.stringify(this.#store.state.settings))
+      this.#store.set({ settings });
+  }
+
   rememberEmoji(emoji: string): void {
     const { recentEmoji } = this.#store.state.settings;
     this.choose({

@@ -38,3 +38,12 @@ export async function registerOn(env: BrowserCluster, name: string, node: number
   await register(opened.page, name);
   return opened;
 }
+
+/** Playwright keeps every page visible and focused. */
+export async function setWindow(page: Page, state: 'hidden' | 'unfocused' | 'focused'): Promise<void> {
+  await page.evaluate(`
+    Object.defineProperty(document, 'hidden', { value: ${state === 'hidden'}, configurable: true });
+    document.hasFocus = () => ${state === 'focused'};
+    document.dispatchEvent(new Event('visibilitychange'));
+  `);
+}

@@ -7,7 +7,7 @@ import { isComposing } from '../../model/keys.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
 import type { Row } from '../../model/timeline.ts';
 import { buildRows } from '../../model/timeline.ts';
-import type { Reader } from '../../session/reader.ts';
+import { watch } from '../../platform/notifications.ts';
 import { useAttachment } from '../composer/attachments.tsx';
 import { Composer } from '../composer/composer.tsx';
 import { openConversation, useSelect, useViewContext } from '../context.ts';
@@ -41,7 +41,7 @@ export function MessageColumn({ conversation, thread, children }: Props): JSX.El
   const [newestRequests, setNewestRequests] = useState(0);
   const [isDropping, setDropping] = useState(false);
   const rows = useRows(conversation, me, thread);
-  const reportEnd = useAttention(thread === null ? app.chat.reader : app.chat.threads);
+  const reportEnd = useAttention(id, thread);
   const attachment = useAttachment(conversation, thread);
   const showNewest = (): void => setNewestRequests((count) => count + 1);
   const handleDrag = (event: DragEvent, isOver: boolean): void => {
@@ -106,11 +106,18 @@ function TypingLine({ conversation }: { readonly conversation: string }): JSX.El
 }
 
 /** Tracks whether the newest message is visible to the user. Call the returned function when it enters or leaves the viewport. */
-function useAttention(reader: Pick<Reader, 'setAttention'>): (isAtEnd: boolean) => void {
-  const isVisible = (): boolean => !document.hidden && document.hasFocus();
+function useAttention(conversation: string, thread: ThreadRoot): (isAtEnd: boolean) => void {
+  const { chat } = useViewContext().app;
+  const reader = thread === null ? chat.reader : chat.threads;
+  const notifies = useSelect((state) => state.settings.notifies);
+  const [isFocused, setFocused] = useState(isVisible);
+  const [showsEnd, setShowsEnd] = useState(false);
   useEffect(() => {
     // Without the position, because a hidden page may not have rendered its newest messages.
-    const report = (): void => reader.setAttention({ isVisible: isVisible() });
+    const report = (): void => {
+      reader.setAttention({ isVisible: isVisible() });
+      setFocused(isVisible());
+    };
     window.addEventListener('focus', report);
     window.addEventListener('blur', report);
     document.addEventListener('visibilitychange', report);
@@ -120,5 +127,15 @@ function useAttention(reader: Pick<Reader, 'setAttention'>): (isAtEnd: boolean) 
       document.removeEventListener('visibilitychange', report);
     };
   }, [reader]);
-  return (isAtEnd) => reader.setAttention({ isVisible: isVisible(), isAtEnd });
+  const isWatching = notifies && isFocused && showsEnd;
+  useEffect(() => (isWatching ? watch(conversation, thread) : undefined), [isWatching, conversation, thread]);
+  return (isAtEnd) => {
+    reader.setAttention({ isVisible: isVisible(), isAtEnd });
+    setFocused(isVisible());
+    setShowsEnd(isAtEnd);
+  };
+}
+
+function isVisible(): boolean {
+  return !document.hidden && document.hasFocus();
 }
