@@ -7,7 +7,7 @@ import { systemClock } from '../base/system-clock.ts';
 import { loginLinkIn } from './model/route.ts';
 import { ownAddress, parseSeeds } from './model/seeds.ts';
 import { browserLogin, tabSessions } from './platform/browser-login.ts';
-import { notify } from './platform/notifications.ts';
+import { browserNotifications } from './platform/notifications.ts';
 import { browserDigest, browserSecrets, createDialer, createHttpCaller } from './platform/ports.ts';
 import { registerServiceWorker } from './platform/service-worker-registration.ts';
 import { restoreFragment } from './platform/sign-in-return.ts';
@@ -58,7 +58,7 @@ const app = App.open(
     tab: openKeyValueStore(() => sessionStorage),
     browser: openKeyValueStore(() => localStorage),
     claim: (session) => tabSessions.claim(session),
-    notify: (notice, playsSound) => void notify(notice, playsSound),
+    notifications: browserNotifications,
     push: browserPush,
   },
   { schedule: beforeNextFrame, startsAtLogin: link?.kind === 'reset' },

@@ -1,7 +1,10 @@
 import { openKeyValueStore } from '../../src/web/platform/storage.ts';
 import type { LoginResult, SessionPorts } from '../../src/web/session/ports.ts';
 
-type BrowserPorts = Pick<SessionPorts, 'browserLogin' | 'tab' | 'browser' | 'claim' | 'notify' | 'push'>;
+type BrowserPorts = Pick<
+  SessionPorts,
+  'browserLogin' | 'tab' | 'browser' | 'claim' | 'notifications' | 'push'
+>;
 
 /** Stands in for the browser when the chat page's code runs in Node.js. Every login by cookie has this result. */
 export function headlessPorts(result: LoginResult): BrowserPorts {
@@ -17,7 +20,7 @@ export function headlessPorts(result: LoginResult): BrowserPorts {
     tab: openKeyValueStore(() => null),
     browser: openKeyValueStore(() => null),
     claim: async () => true,
-    notify: () => undefined,
+    notifications: { show: () => undefined, close: () => undefined },
     push: { subscribe: async () => null, unsubscribe: async () => null },
   };
 }

@@ -1,9 +1,14 @@
 /** Desktop notifications. A click opens the conversation. */
 import { routeIn } from '../model/route.ts';
 import type { ThreadRoot } from '../model/threads.ts';
-import type { Notice } from '../session/ports.ts';
+import type { Notice, Notifications } from '../session/ports.ts';
 
-export async function notify({ title, text, tag, hash }: Notice, playsSound: boolean): Promise<void> {
+export const browserNotifications: Notifications = {
+  show: (notice, playsSound) => void notify(notice, playsSound),
+  close: (conversation, thread) => void dismiss(conversation, thread),
+};
+
+async function notify({ title, text, tag, hash }: Notice, playsSound: boolean): Promise<void> {
   if (!isPermitted()) return;
   const { held = [] } = await navigator.locks.query();
   if (held.some(({ name }) => name === watchLock(tag, threadIn(hash)))) return;

@@ -107,7 +107,7 @@ export class ChatSession {
     this.threads = new ThreadReader(client, store);
     this.organizer = new Organizer(client, store, reader);
     this.people = new DirectoryLoader(client, store);
-    this.notifier = new Notifier(client, store, this.people, ports);
+    this.notifier = new Notifier({ client, store, people: this.people, reader, ports });
     this.details = new DetailsLoader(client, events, store);
     this.presence = new Presence(client, store, clock);
     this.groups = new Groups({ client, events, store, reader, details: this.details });
@@ -166,6 +166,7 @@ export class ChatSession {
     this.#skipped.stop();
     this.presence.stop();
     this.details.stop();
+    this.notifier.stop();
     void this.client.close();
   }
 

@@ -6,6 +6,7 @@ import type { Random } from '../../base/prng.ts';
 import type { Dialer, Digest, FilePorts, Secrets } from '../../client/ports.ts';
 import type { ServerAddress } from '../../client/server-pool.ts';
 import type { RegistrationExtras, RequestOf, Session } from '../../client/types.ts';
+import type { ThreadRoot } from '../model/threads.ts';
 
 /** A string store. Failed writes (full disk, private window) are ignored: no entry is the only copy of anything. */
 export interface KeyValueStore {
@@ -60,9 +61,15 @@ export interface SessionPorts {
   readonly browser: KeyValueStore;
   /** Claims the session for this tab. False: another tab uses it, because a duplicated tab copies the storage. */
   readonly claim: (session: string) => Promise<boolean>;
-  /** Shows a desktop notification. */
-  readonly notify: (notice: Notice, playsSound: boolean) => void;
+  readonly notifications: Notifications;
   readonly push: PushService;
+}
+
+/** Desktop notifications. */
+export interface Notifications {
+  show(notice: Notice, playsSound: boolean): void;
+  /** Closes the conversation's notification if it is about this thread. */
+  close(conversation: string, thread: ThreadRoot): void;
 }
 
 export interface Notice {

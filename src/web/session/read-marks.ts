@@ -25,6 +25,10 @@ export class ReadMarks {
     return this.#attention.isVisible;
   }
 
+  get isAwaitingBacklog(): boolean {
+    return this.#isAwaitingBacklog;
+  }
+
   /** Whether the user sees a new message of the open conversation when it arrives. */
   get isWatching(): boolean {
     return this.#attention.isVisible && this.#attention.isAtEnd && !this.#isAwaitingBacklog;

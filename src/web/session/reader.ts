@@ -60,6 +60,8 @@ export interface NewMessage {
   readonly isNews: boolean;
   /** It is visible, and so counts as read. */
   readonly isSeen: boolean;
+  /** It was sent while the page had no connection. */
+  readonly isMissed: boolean;
   readonly isMentioned: boolean;
 }
 
@@ -259,7 +261,8 @@ export class Reader {
     if (!isOpen) this.#updateWindow(message.conversation, (window) => trimWindow(window, maxClosedMessages));
     if (isSeen && !isOwn) this.marks.markArrived(message, isMentioned);
     if (message.thread !== undefined) this.#lateChanges.addReply(message);
-    this.#options.onNewMessage({ message, isNews: !isOwn && isNew, isSeen, isMentioned });
+    const isMissed = this.marks.isAwaitingBacklog;
+    this.#options.onNewMessage({ message, isNews: !isOwn && isNew, isSeen, isMissed, isMentioned });
   }
 
   #received(event: ClientEvent): void {

@@ -67,7 +67,10 @@ class Browser {
           return !this.isClaimed;
         },
         push: { subscribe: async () => null, unsubscribe: async () => null },
-        notify: ({ title, text }) => this.notices.push(`${title}: ${text}`),
+        notifications: {
+          show: ({ title, text }) => this.notices.push(`${title}: ${text}`),
+          close: () => undefined,
+        },
       },
       { schedule: (action) => action() },
     );

@@ -28,7 +28,10 @@ t.test('thread reader: the marker is at the first reply of the latest absence', 
   for (const [at, isVisible] of [true, false, false, true, false].entries()) {
     reader.setAttention({ isVisible, isAtEnd: true });
     const reply = message({ sequence: at + 2, thread: 1 });
-    await reader.receive({ message: reply, isNews: true, isSeen: false, isMentioned: false }, 1);
+    await reader.receive(
+      { message: reply, isNews: true, isSeen: false, isMissed: false, isMentioned: false },
+      1,
+    );
     markers.push(store.state.thread?.marker);
   }
   t.same(markers, [null, 3, 3, 3, 6]);
