@@ -79,6 +79,26 @@ await inBrowser({ label: 'conversations' }, async (env) => {
     t.same(errors, []);
   });
 
+  t.test('page: catching up shows edits and deletions, and the mark of a mention follows them', async (t) => {
+    const { page, errors } = await registerOn(env, 'val', 1);
+    const client = await registered(t, 'wim');
+    await client.ask({ op: 'create-group', group: 'plans' });
+    await client.ask({ op: 'add-member', group: 'plans', user: 'val' });
+    const sent = await client.send('#plans', 'a draft');
+    const conversation = sent.kind === 'receipt' ? sent.value.conversation : '';
+    await page.keyboard.press('Alt+Shift+U');
+    const digest = page.getByRole('article', { name: 'plans' });
+    const mention = page.getByRole('link', { name: /^plans mentions you/ });
+    await digest.getByText('a draft').waitFor();
+    await client.edit(conversation, 1, 'a secret for @val');
+    await digest.getByText('a secret for').waitFor();
+    await mention.waitFor();
+    await client.ask({ op: 'delete-message', conversation, sequence: 1 });
+    await digest.getByText('This message was deleted.').waitFor();
+    await mention.waitFor({ state: 'detached' });
+    t.same(errors, []);
+  });
+
   t.test('page: does not take a new account for the deleted one that had its name', async (t) => {
     const { page, errors } = await registerOn(env, 'gil', 1);
     const first = await registered(t, 'hal');

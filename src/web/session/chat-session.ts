@@ -117,6 +117,7 @@ export class ChatSession {
     this.#skipped = new SkippedMessages({ store, reader, mentions: this.#mentions, router: this.router });
     client.onEvent((event) => {
       if (event.ev === 'missed') this.#loads.missedEvents();
+      if (event.ev === 'amended' && !('reactions' in event)) this.#mentions.recheckLoaded(event.conversation);
       if (event.ev === 'skipped') void this.#skipped.reload(event.conversation);
     });
     this.tokens = new AccessTokens({ client, secrets: ports.secrets, digest: ports.digest });

@@ -30,6 +30,16 @@ export class MentionFinder {
     return this.search();
   }
 
+  /** Call after an edit or deletion, which may add or remove a mention. */
+  recheckLoaded(id: string): void {
+    const recheck = (known: Conversation): Conversation => {
+      if (known.unread === 0 || !hasAllUnread(known)) return known;
+      const isMentioned = (newestLoadedMention(known, this.#store.state.me) ?? 0) >= known.firstUnread;
+      return isMentioned === known.isMentioned ? known : { ...known, isMentioned };
+    };
+    this.#store.update((state) => changeConversation(state, id, recheck));
+  }
+
   /** One at a time, so that the page's other reads do not wait. After a failure, the next load of the list continues. */
   async #searchAll(): Promise<void> {
     for (const { id } of sortConversations(this.#store.state.conversations)) {

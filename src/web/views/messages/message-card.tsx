@@ -1,12 +1,14 @@
 /** A message outside of its conversation. A click opens it there. */
 
 import type { JSX } from 'preact';
-import type { MessageEntry } from '../../../protocol/requests.ts';
+import { useEffect, useState } from 'preact/hooks';
+import type { AmendedEntry, MessageEntry } from '../../../protocol/requests.ts';
+import { applyAmendments } from '../../model/amendments.ts';
 import { addressOfMessage, newConversation } from '../../model/conversations.ts';
 import { excerptOf } from '../../model/excerpt.ts';
 import { plainText } from '../../model/markdown.ts';
 import { routeToMessage } from '../../model/route.ts';
-import { navigate, useClose, useSelect, useViewContext } from '../context.ts';
+import { navigate, useApp, useClose, useSelect, useViewContext } from '../context.ts';
 import { authorOf, titleOf } from '../labels.ts';
 import { AuthorAvatar, MessageBody, ThreadSummary } from './message-parts.tsx';
 import { Hits } from './message-text.tsx';
@@ -20,7 +22,8 @@ interface Props {
   readonly query?: string;
 }
 
-export function MessageCard({ message, query }: Props): JSX.Element {
+export function MessageCard({ message: loaded, query }: Props): JSX.Element {
+  const message = useAmended(loaded);
   const context = useViewContext();
   const { app, texts, formats, todayMs } = context;
   const me = useSelect((state) => state.me);
@@ -56,4 +59,20 @@ export function MessageCard({ message, query }: Props): JSX.Element {
       </div>
     </div>
   );
+}
+
+/** The message after edits and deletions that arrive while it is shown. */
+function useAmended(loaded: MessageEntry): MessageEntry {
+  const { client } = useApp();
+  const { conversation, sequence } = loaded;
+  const [latest, setLatest] = useState<AmendedEntry | null>(null);
+  useEffect(
+    () =>
+      client.onEvent((event) => {
+        if (event.ev !== 'amended' || 'reactions' in event) return;
+        if (event.conversation === conversation && event.sequence === sequence) setLatest(event);
+      }),
+    [client, conversation, sequence],
+  );
+  return applyAmendments([loaded], latest === null ? [] : [latest])[0] ?? loaded;
 }
