@@ -1,17 +1,17 @@
 /** Messages with their composer: of a conversation, or of one of its threads. */
 
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { addressOrId, type Conversation } from '../../model/conversations.ts';
 import { isComposing } from '../../model/keys.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
 import type { Row } from '../../model/timeline.ts';
 import { buildRows } from '../../model/timeline.ts';
-import { watch } from '../../platform/notifications.ts';
 import { useAttachment } from '../composer/attachments.tsx';
 import { Composer } from '../composer/composer.tsx';
 import { openConversation, useSelect, useViewContext } from '../context.ts';
 import { Feed } from '../messages/feed.tsx';
+import { useAttention } from './use-attention.ts';
 
 interface Props {
   /** For a thread: with the messages of the thread. */
@@ -103,39 +103,4 @@ function TypingLine({ conversation }: { readonly conversation: string }): JSX.El
   const { texts, nameOf } = useViewContext();
   const names = useSelect((state) => state.typing.get(conversation));
   return <p class="typing">{names !== undefined && texts.chat.typing(names.map(nameOf))}</p>;
-}
-
-/** Tracks whether the newest message is visible to the user. Call the returned function when it enters or leaves the viewport. */
-function useAttention(conversation: string, thread: ThreadRoot): (isAtEnd: boolean) => void {
-  const { chat } = useViewContext().app;
-  const reader = thread === null ? chat.reader : chat.threads;
-  const notifies = useSelect((state) => state.settings.notifies);
-  const [isFocused, setFocused] = useState(isVisible);
-  const [showsEnd, setShowsEnd] = useState(false);
-  useEffect(() => {
-    // Without the position, because a hidden page may not have rendered its newest messages.
-    const report = (): void => {
-      reader.setAttention({ isVisible: isVisible() });
-      setFocused(isVisible());
-    };
-    window.addEventListener('focus', report);
-    window.addEventListener('blur', report);
-    document.addEventListener('visibilitychange', report);
-    return () => {
-      window.removeEventListener('focus', report);
-      window.removeEventListener('blur', report);
-      document.removeEventListener('visibilitychange', report);
-    };
-  }, [reader]);
-  const isWatching = notifies && isFocused && showsEnd;
-  useEffect(() => (isWatching ? watch(conversation, thread) : undefined), [isWatching, conversation, thread]);
-  return (isAtEnd) => {
-    reader.setAttention({ isVisible: isVisible(), isAtEnd });
-    setFocused(isVisible());
-    setShowsEnd(isAtEnd);
-  };
-}
-
-function isVisible(): boolean {
-  return !document.hidden && document.hasFocus();
 }
