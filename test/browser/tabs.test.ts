@@ -5,7 +5,7 @@ import { NativeClient } from '../harness/native-client.ts';
 import { until } from '../harness/until.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
 import { notifications, recordShown } from './support/notifications.ts';
-import { jumpTo, registerOn, setWindow } from './support/steps.ts';
+import { jumpTo, registerOn, say, setWindow } from './support/steps.ts';
 
 /** Waits for the chat, and returns the tab's stored session. */
 async function sessionOf(page: Page): Promise<string> {
@@ -78,6 +78,21 @@ await inBrowser({ label: 'tabs', nodes: 1 }, async (env) => {
     await jumpTo(front, 'olaf');
     await waitFor(`${notifications}.then((all) => all.length === 0)`);
     t.same(errors, []);
+  });
+
+  t.test('tabs: a draft outlasts a message from another tab', async (t) => {
+    const { page: first, context } = await registerOn(env, 'pia', 1);
+    const { page: second } = await env.open(env.url(1), { context });
+    await second.getByLabel('Message to Lobby').waitFor();
+    await first.getByLabel('Message to Lobby').pressSequentially('half a thought');
+    await say(second, 'quick answer');
+    await until('the draft is gone', screenMs, () =>
+      first.evaluate<boolean>("!('conclave.draft.pia.#lobby' in localStorage)"),
+    );
+    await first.evaluate("dispatchEvent(new Event('focus'))");
+    await first.reload();
+    await first.getByRole('article').getByText('quick answer').waitFor();
+    t.equal(await first.getByLabel('Message to Lobby').inputValue(), 'half a thought');
   });
 
   t.test('tabs: the login form works after another tab has logged in', async (t) => {

@@ -1,7 +1,7 @@
 /** Sends, edits and stores as a draft what the user types. */
 
 import type { RefObject } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { limits } from '../../../base/limits.ts';
 import { lastEditable } from '../../model/amendments.ts';
 import type { ComposerMode } from '../../model/app-state.ts';
@@ -123,6 +123,15 @@ function useFieldText(
     const message = edited === null ? null : findMessage(window, edited);
     setText(field.current, message?.text ?? app.settings.draft(draftKey));
     if (hasKeyboard()) field.current?.focus();
+  }, [draftKey, edited]);
+  // Another tab removes the draft when it sends a message of its own.
+  useEffect(() => {
+    const restore = (): void => {
+      if (edited === null && app.settings.draft(draftKey) === '')
+        app.settings.setDraft(draftKey, field.current?.value ?? '');
+    };
+    addEventListener('focus', restore);
+    return () => removeEventListener('focus', restore);
   }, [draftKey, edited]);
   // Also after clicks on Reply and Edit.
   useLayoutEffect(() => {
