@@ -82,7 +82,10 @@ export class PeopleDirectory {
     if (known === undefined) return;
     const page = await this.#fetch(known.after);
     if (page === null) return;
-    this.#pages = this.#pages.with(at, { after: known.after, accounts: page.users });
+    // New accounts push others out of the page.
+    const last = page.users.at(-1)?.name.toLowerCase() ?? '';
+    const pushedOut = page.more ? known.accounts.filter(({ name }) => name.toLowerCase() > last) : [];
+    this.#pages = this.#pages.with(at, { after: known.after, accounts: [...page.users, ...pushedOut] });
     this.#show(this.#pages.length === at + 1 ? page.more : this.#state.hasMore);
   }
 
