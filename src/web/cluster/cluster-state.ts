@@ -6,7 +6,6 @@ export interface NodeReport {
   readonly info: NodeInfo;
   /** Whether it answered the last request; behind a proxy, also if it is connected with a node that did. */
   readonly isUp: boolean;
-  readonly isProxied?: boolean;
   /** Difference between its clock and the page's. */
   readonly clockAheadMs: number;
 }
@@ -49,9 +48,8 @@ export function mergeReports(reports: ReadonlyMap<number, NodeReport>): ClusterS
   const up = all.filter(({ isUp }) => isUp).map(({ info }) => info);
   const latest = latestOf(up.length > 0 ? up : all.map(({ info }) => info));
   if (latest === null) return null;
-  // A proxy may never pass a request to some nodes.
-  const seesOthers = up.length > 0 && reports.get(latest.id)?.isProxied === true;
-  const isUp = (id: number): boolean => reports.get(id)?.isUp ?? (seesOthers && isConnected(latest, id));
+  // Some nodes never answer the page: those that were added after it was loaded, and those behind a proxy or firewall.
+  const isUp = (id: number): boolean => reports.get(id)?.isUp ?? (up.length > 0 && isConnected(latest, id));
   const leader = leaderOf(up, isUp);
   const leaderInfo = leader === null ? undefined : reports.get(leader)?.info;
   const nodes = membersOf(latest, reports).map((member) =>
@@ -80,7 +78,7 @@ export function mergeReports(reports: ReadonlyMap<number, NodeReport>): ClusterS
 }
 
 /** The report with the latest term, then the highest applied index. */
-function latestOf(reports: readonly NodeInfo[]): NodeInfo | null {
+export function latestOf(reports: readonly NodeInfo[]): NodeInfo | null {
   return reports.reduce<NodeInfo | null>((best, info) => {
     if (best === null) return info;
     const isNewer = info.term > best.term;

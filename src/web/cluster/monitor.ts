@@ -2,7 +2,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { isSameNode, type ServerAddress } from '../../client/server-pool.ts';
 import type { AdminClient, NodeReply } from './admin-client.ts';
-import type { NodeReport } from './cluster-state.ts';
+import { latestOf, type NodeReport } from './cluster-state.ts';
 import { type AdminAction, isConnected, type NodeInfo, readActions, readNode } from './node-info.ts';
 
 export interface MonitorState {
@@ -30,6 +30,8 @@ export class ClusterMonitor {
   /** Polled until one reports the members. */
   readonly #seeds: readonly ServerAddress[];
   readonly #addresses = new Map<number, ServerAddress>();
+  /** The addresses in the list of members. */
+  readonly #listed = new Map<number, ServerAddress>();
   /** Seeds that are not the address of a member. Any node may answer there. */
   readonly #proxies = new Set<ServerAddress>();
   /** Nodes that have answered at their own address. Whether the others are up is learned through a proxy. */
@@ -108,7 +110,9 @@ export class ClusterMonitor {
     const addresses =
       this.#addresses.size === 0 ? this.#seeds : [...this.#addresses.values(), ...this.#proxies];
     const answers = await Promise.all(addresses.map((address) => this.#pollNode(address)));
-    this.#updateProxied(answers.filter((info) => info !== null));
+    const infos = answers.filter((info) => info !== null);
+    this.#updateProxied(infos);
+    this.#followMembers(infos);
     const summary = [...this.#state.reports.values()]
       .map(({ info, isUp }) => `${info.id} ${isUp} ${info.term} ${info.leader}`)
       .join();
@@ -139,6 +143,29 @@ export class ClusterMonitor {
     this.#set({ reports });
   }
 
+  /** Learns the addresses of new members. Forgets a node that is gone, or was replaced by one with another address. */
+  #followMembers(answers: readonly NodeInfo[]): void {
+    const latest = latestOf(answers);
+    if (latest === null) return;
+    const listed = new Map(latest.members.map(({ id, host, httpPort: port }) => [id, { host, port }]));
+    for (const [id, before] of this.#listed) {
+      const address = listed.get(id);
+      const isCurrent = address !== undefined && isSameNode(address, before);
+      if (!isCurrent && !answers.some((info) => info.id === id)) this.#forget(id);
+    }
+    for (const [id, address] of listed) {
+      if (!this.#listed.has(id)) this.#listed.set(id, address);
+      if (!this.#addresses.has(id)) this.#addresses.set(id, address);
+    }
+  }
+
+  #forget(node: number): void {
+    const reports = new Map(this.#state.reports);
+    for (const known of [reports, this.#listed, this.#addresses, this.#direct, this.#roundTripMs])
+      known.delete(node);
+    this.#set({ reports });
+  }
+
   #received(info: NodeInfo, address: ServerAddress, tookMs: number): void {
     const { id, members, nowMs } = info;
     const own = members.find((member) => member.id === id);
@@ -152,10 +179,6 @@ export class ClusterMonitor {
       this.#addresses.set(id, address);
       this.#direct.add(id);
     }
-    for (const member of members) {
-      if (this.#addresses.has(member.id)) continue;
-      this.#addresses.set(member.id, { host: member.host, port: member.httpPort });
-    }
     const before = this.#state.reports.get(id);
     const bestMs = this.#roundTripMs.get(id) ?? Number.POSITIVE_INFINITY;
     const isFaster = before === undefined || tookMs <= bestMs;
@@ -166,7 +189,6 @@ export class ClusterMonitor {
         info,
         isUp: true,
         clockAheadMs,
-        isProxied: !this.#direct.has(id),
       }),
       access: 'open',
     });

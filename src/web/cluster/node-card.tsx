@@ -27,7 +27,9 @@ export function NodeCard({ node, cluster, texts, onCommand }: Props): JSX.Elemen
           </span>
         </header>
         {node.isUp && info !== null ? null : (
-          <p class="quiet">{info === null ? texts.noData : texts.lastKnown}</p>
+          <p class="quiet">
+            {info !== null ? texts.lastKnown : node.isUp ? texts.onlyConnected : texts.noData}
+          </p>
         )}
         {info === null ? null : <Metrics node={node} info={info} cluster={cluster} texts={texts} />}
         {info !== null && node.isUp && info.alarms.length > 0 ? (

@@ -168,3 +168,25 @@ t.test('monitor: behind a proxy, a node is up while the one that answers is conn
   await monitor.poll();
   t.same(states(), ['down', 'down', 'down']);
 });
+
+t.test('monitor: follows a replaced node, which is up even if it cannot answer the page', async (t) => {
+  const nodes = new FakeNodes();
+  const monitor = await startMonitor(nodes);
+  const third = () => mergeReports(monitor.state.reports)?.nodes[2];
+  const moved = (id: number, reachable: boolean): NodeReply => {
+    const members = info(id).members.map((one) => (one.id === 3 ? { ...one, httpPort: 33, reachable } : one));
+    return { status: 200, value: { ...info(id), members } };
+  };
+  nodes.says.delete(3);
+  for (const [reachable, state] of [
+    [false, 'down'],
+    [true, 'follower'],
+  ] as const) {
+    for (const id of [1, 2]) nodes.says.set(id, moved(id, reachable));
+    await monitor.poll();
+    t.match(third(), { state, httpPort: 33, info: null });
+  }
+  nodes.says.set(33, moved(3, true));
+  await monitor.poll();
+  t.equal(third()?.info?.id, 3);
+});

@@ -57,6 +57,8 @@ export const de: Catalogue = {
   },
   alarms: 'Alarme',
   lastKnown: 'Antwortet nicht. Letzte bekannte Werte:',
+  onlyConnected:
+    'Mit den anderen Knoten verbunden, aber ohne Antwort an diese Seite. Ist er neu, lade die Seite neu.',
   noData: 'Noch keine Daten.',
   command: {
     lead: 'Zum Leader machen',

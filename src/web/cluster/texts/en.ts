@@ -55,6 +55,8 @@ export const en = {
   },
   alarms: 'Alarms',
   lastKnown: 'Not responding. Last known values:',
+  onlyConnected:
+    'Connected to the other nodes, but it has not answered this page. If it is new, reload the page.',
   noData: 'No data yet.',
   command: {
     lead: 'Make leader',
