@@ -18,6 +18,8 @@ export interface NodeStatus {
   readonly httpPort: number;
   readonly state: NodeState;
   readonly isUp: boolean;
+  /** It is up, but does not know the leader. */
+  readonly isCutOff: boolean;
   readonly isVoter: boolean;
   /** Entries behind the leader, as the leader reports it; null if unknown. */
   readonly lag: number | null;
@@ -33,6 +35,7 @@ export interface ClusterState {
   readonly leader: number | null;
   readonly voters: number;
   readonly votersUp: number;
+  /** Enough voters are up, and they have a leader or are about to elect one. */
   readonly hasMajority: boolean;
   /** Highest commit index of all nodes. */
   readonly commitIndex: number;
@@ -41,6 +44,9 @@ export interface ClusterState {
   readonly accounts: number;
   readonly nodes: readonly NodeStatus[];
 }
+
+/** Longer than an election among distant nodes. */
+const electionMs = 5_000;
 
 /** Null until a node has answered. */
 export function mergeReports(reports: ReadonlyMap<number, NodeReport>): ClusterState | null {
@@ -69,7 +75,7 @@ export function mergeReports(reports: ReadonlyMap<number, NodeReport>): ClusterS
     leader,
     voters: voters.length,
     votersUp,
-    hasMajority: votersUp > voters.length / 2,
+    hasMajority: votersUp > voters.length / 2 && (leader !== null || up.some(mayElect)),
     commitIndex: Math.max(...all.map(({ info }) => info.commitIndex)),
     subscribers: up.reduce((sum, { subscribers }) => sum + subscribers, 0),
     accounts: latest.accounts,
@@ -84,6 +90,15 @@ export function latestOf(reports: readonly NodeInfo[]): NodeInfo | null {
     const isNewer = info.term > best.term;
     return isNewer || (info.term === best.term && info.appliedIndex > best.appliedIndex) ? info : best;
   }, null);
+}
+
+/** Whether it is connected with a majority, and has not been without a leader for long: a silent connection stays open. */
+function mayElect({ id, members, events, nowMs }: NodeInfo): boolean {
+  const voters = members.filter(({ voter }) => voter);
+  const reached = voters.filter((one) => one.id === id || one.reachable !== false);
+  const last = events.findLast((event) => event.kind === 'leader');
+  const isOverdue = last?.leader === null && nowMs - last.atMs > electionMs;
+  return reached.length > voters.length / 2 && !isOverdue;
 }
 
 /** The node that reports itself as leader, else the one that the others name, if it is up. */
@@ -116,10 +131,11 @@ function statusOf(
   const common = { id, host, httpPort, isVoter, info };
   if (!isUp) {
     const state = member.state === 'expected' ? 'expected' : 'down';
-    return { ...common, isUp: false, state, lag: null };
+    return { ...common, isUp: false, isCutOff: false, state, lag: null };
   }
   const role = id === leader ? 'leader' : (info?.role ?? (isVoter ? 'follower' : 'learner'));
   // A deposed leader reports itself as leader until it learns of the new term.
   const state = role === 'leader' && id !== leader ? 'candidate' : role;
-  return { ...common, isUp: true, state, lag: id === leader ? null : lag };
+  const isCutOff = leader !== null && id !== leader && info?.leader === null;
+  return { ...common, isUp: true, isCutOff, state, lag: id === leader ? null : lag };
 }

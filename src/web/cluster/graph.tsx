@@ -79,7 +79,7 @@ function linksOf(placed: readonly PlacedNode[], leader: number | null): readonly
   }
   return placed
     .filter((one) => one !== leading)
-    .map((one) => link(leading, one, one.node.isUp ? 'flow' : 'broken'));
+    .map((one) => link(leading, one, one.node.isUp && !one.node.isCutOff ? 'flow' : 'broken'));
 }
 
 function link(one: PlacedNode, other: PlacedNode, kind: Link['kind']): Link {

@@ -1,6 +1,7 @@
 /** Polls all nodes and keeps their last reports. */
 import type { Clock } from '../../base/clock.ts';
 import { isSameNode, type ServerAddress } from '../../client/server-pool.ts';
+import { Reloader } from '../session/reloader.ts';
 import type { AdminClient, NodeReply } from './admin-client.ts';
 import { latestOf, type NodeReport } from './cluster-state.ts';
 import { type AdminAction, isConnected, type NodeInfo, readActions, readNode } from './node-info.ts';
@@ -36,6 +37,7 @@ export class ClusterMonitor {
   readonly #proxies = new Set<ServerAddress>();
   /** Nodes that have answered at their own address. Whether the others are up is learned through a proxy. */
   readonly #direct = new Set<number>();
+  readonly #log = new Reloader(() => this.#readLog());
   #proxyMisses = 0;
   /** Shortest round trip to each node, used to estimate its clock. */
   readonly #roundTripMs = new Map<number, number>();
@@ -87,7 +89,7 @@ export class ClusterMonitor {
   /** Call after a command: polls fast for a while and reads the action log. */
   async pollFaster(): Promise<void> {
     this.#changedMs = this.#clock.monotonicMs();
-    await this.#readLog();
+    await this.#log.run();
   }
 
   /** Polls once now. */
@@ -99,7 +101,8 @@ export class ClusterMonitor {
   async #run(): Promise<void> {
     while (this.#isRunning) {
       await this.#pollAll();
-      if (this.#polls % pollsPerLog === 0 && this.#state.access === 'open') await this.#readLog();
+      // Polls do not wait for it: without a majority, each node lets the read time out.
+      if (this.#polls % pollsPerLog === 0 && this.#state.access === 'open') void this.#log.run();
       this.#polls += 1;
       const isBusy = this.#clock.monotonicMs() - this.#changedMs < changeMs;
       await new Promise<void>((resolve) => void this.#clock.after(isBusy ? busyMs : idleMs, resolve));
@@ -202,8 +205,9 @@ export class ClusterMonitor {
       if (known !== address || report === undefined || !this.#direct.has(id)) continue;
       // The node is up, but without a majority it cannot check the session.
       const hasNoMajority = reply?.status === 503;
+      const members = report.info.members.map((member) => ({ ...member, reachable: false }));
       const info: NodeInfo = hasNoMajority
-        ? { ...report.info, role: 'candidate', leader: null }
+        ? { ...report.info, role: 'candidate', leader: null, members }
         : report.info;
       const isUp = hasNoMajority;
       this.#set({ reports: new Map(this.#state.reports).set(id, { ...report, info, isUp }) });

@@ -115,7 +115,9 @@ function Overview({ state, cluster, texts, onCommand }: OverviewProps): JSX.Elem
 
 function Summary({ cluster, texts }: Pick<OverviewProps, 'cluster' | 'texts'>): JSX.Element {
   const { summary, code } = texts;
-  const health = !cluster.hasMajority ? 'bad' : cluster.votersUp < cluster.voters ? 'warm' : 'good';
+  const isWhole =
+    cluster.leader !== null && !cluster.nodes.some((node) => node.isVoter && (!node.isUp || node.isCutOff));
+  const health = !cluster.hasMajority ? 'bad' : isWhole ? 'good' : 'warm';
   return (
     <div class={`health health-${health}`}>
       <p class="claim">{summaryText(cluster, texts)}</p>
@@ -147,8 +149,15 @@ function leaderText({ leader, term, hasMajority }: ClusterState, { summary }: Ca
 }
 
 function summaryText({ nodes, voters, votersUp, hasMajority }: ClusterState, { summary }: Catalogue): string {
-  if (!hasMajority) return summary.noMajority(votersUp, voters);
-  if (votersUp === voters) return summary.allUp(voters);
+  if (!nodes.some(({ isUp }) => isUp)) return summary.noAnswer;
+  if (!hasMajority) return votersUp > voters / 2 ? summary.noLeader : summary.noMajority(votersUp, voters);
   const down = nodes.filter(({ isVoter, isUp }) => isVoter && !isUp).map(({ id }) => id);
-  return summary.someDown(down, votersUp, voters);
+  const cutOff = nodes.filter(({ isVoter, isCutOff }) => isVoter && isCutOff).map(({ id }) => id);
+  const sentences = [
+    ...(down.length > 0 ? [summary.down(down)] : []),
+    ...(cutOff.length > 0 ? [summary.cutOff(cutOff)] : []),
+  ];
+  if (sentences.length === 0) return summary.allUp(voters);
+  const working = votersUp - cutOff.length;
+  return [...sentences, ...(working > voters / 2 ? [summary.continues(working, voters)] : [])].join(' ');
 }

@@ -93,6 +93,26 @@ t.test('cluster view: does not show a leader that is down, even if other nodes s
   });
 });
 
+t.test('cluster view: nodes that answer the page may be cut off from each other', async (t) => {
+  const lost = (id: number, reachable: boolean, nowMs = 0) =>
+    info(id, {
+      role: 'candidate',
+      leader: null,
+      nowMs,
+      events: [{ kind: 'leader', atMs: 0, term: 1, leader: null }],
+      members: info(id).members.map((member) => ({ ...member, reachable })),
+    });
+  t.match(mergeReports(reportsOf(info(1), info(2), lost(3, true))), {
+    hasMajority: true,
+    nodes: [{ isCutOff: false }, { isCutOff: false }, { isCutOff: true }],
+  });
+  const hasMajority = (reachable: boolean, nowMs: number) =>
+    mergeReports(reportsOf(...[1, 2, 3].map((id) => lost(id, reachable, nowMs))))?.hasMajority;
+  t.equal(hasMajority(true, 100), true, 'during an election');
+  t.equal(hasMajority(false, 100), false, 'with closed connections');
+  t.equal(hasMajority(true, 10_000), false, 'with silent connections');
+});
+
 t.test('cluster view: of two nodes that claim to lead, shows the one with the newer term', async (t) => {
   const cluster = mergeReports(reportsOf(info(1), info(2, { term: 2, leader: 2, role: 'leader' }), info(3)));
   t.match(cluster, { leader: 2, term: 2, nodes: [{ state: 'candidate' }, { state: 'leader' }, {}] });

@@ -190,3 +190,16 @@ t.test('monitor: follows a replaced node, which is up even if it cannot answer t
   await monitor.poll();
   t.equal(third()?.info?.id, 3);
 });
+
+t.test('monitor: polls go on while the log of actions waits for a majority', async (t) => {
+  const [nodes, clock] = [new FakeNodes(), new VirtualClock()];
+  const get: AdminClient['get'] = (address, path) =>
+    path.endsWith('/log') ? new Promise(() => undefined) : nodes.get(address, path);
+  const monitor = new ClusterMonitor({ get, post: async () => null }, [{ host: 'h', port: 2 }], clock);
+  monitor.start();
+  await clock.advance(2_000);
+  nodes.says.delete(3);
+  await clock.advance(2_000);
+  monitor.stop();
+  t.same([...up(monitor)].sort(), [1, 2]);
+});

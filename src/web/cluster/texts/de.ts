@@ -18,8 +18,12 @@ export const de: Catalogue = {
   connecting: 'Verbindung wird hergestellt …',
   summary: {
     allUp: (voters) => (voters === 1 ? 'Der einzige Knoten läuft.' : `Alle ${voters} Knoten laufen.`),
-    someDown: (down, up, voters) =>
-      `${list(down)} ${down.length === 1 ? 'ist' : 'sind'} ausgefallen. Der Chat läuft auf ${up} von ${voters} Knoten weiter.`,
+    down: (nodes) => `${list(nodes)} ${nodes.length === 1 ? 'ist' : 'sind'} ausgefallen.`,
+    cutOff: (nodes) => `${list(nodes)} ${nodes.length === 1 ? 'hat' : 'haben'} keinen Kontakt zum Leader.`,
+    continues: (working, voters) => `Der Chat läuft auf ${working} von ${voters} Knoten weiter.`,
+    noLeader:
+      'Die Knoten können keinen Leader wählen und nehmen keine Nachrichten an. Prüfe ihre Verbindungen.',
+    noAnswer: 'Kein Knoten antwortet dieser Seite.',
     noMajority: (up, voters) =>
       `Nur ${up} von ${voters} Knoten ${up === 1 ? 'läuft' : 'laufen'}. Ohne Mehrheit werden keine Nachrichten angenommen.`,
     electing: 'Ein neuer Leader wird gewählt.',

@@ -15,8 +15,12 @@ export const en = {
   connecting: 'Connecting…',
   summary: {
     allUp: (voters: number) => (voters === 1 ? 'The only node is up.' : `All ${voters} nodes are up.`),
-    someDown: (down: readonly number[], up: number, voters: number) =>
-      `${list(down)} ${down.length === 1 ? 'is' : 'are'} down. The chat continues on ${up} of ${voters} nodes.`,
+    down: (nodes: readonly number[]) => `${list(nodes)} ${nodes.length === 1 ? 'is' : 'are'} down.`,
+    cutOff: (nodes: readonly number[]) =>
+      `${list(nodes)} ${nodes.length === 1 ? 'has' : 'have'} no contact with the leader.`,
+    continues: (working: number, voters: number) => `The chat continues on ${working} of ${voters} nodes.`,
+    noLeader: 'The nodes cannot elect a leader, so no messages are accepted. Check their connections.',
+    noAnswer: 'No node answers this page.',
     noMajority: (up: number, voters: number) =>
       `Only ${up} of ${voters} nodes ${up === 1 ? 'is' : 'are'} up. Without a majority, no messages are accepted.`,
     electing: 'Electing a new leader.',
