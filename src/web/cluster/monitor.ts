@@ -141,7 +141,10 @@ export class ClusterMonitor {
     const reports = new Map(this.#state.reports);
     for (const [id, report] of reports) {
       if (this.#direct.has(id) || answers.some((info) => info.id === id)) continue;
-      reports.set(id, { ...report, isUp: answers.some((info) => isConnected(info, id)) });
+      const peer = answers.find((info) => isConnected(info, id));
+      // Its last report may be from a partition that has healed since.
+      const leader = report.info.leader ?? peer?.leader ?? null;
+      reports.set(id, { ...report, info: { ...report.info, leader }, isUp: peer !== undefined });
     }
     this.#set({ reports });
   }

@@ -157,6 +157,10 @@ t.test('monitor: behind a proxy, a node is up while the one that answers is conn
     await answer(id);
     t.same(states(), ['leader', 'follower', 'follower']);
   }
+  nodes.says.set(proxy.port, { status: 200, value: { ...info(3), leader: null } });
+  await monitor.poll();
+  await answer(1);
+  t.equal(mergeReports(monitor.state.reports)?.nodes[2]?.isCutOff, false, 'an old report does not count');
   await answer(2, 3);
   t.same(states(), ['leader', 'follower', 'down']);
   t.same(monitor.reachableNodes(), [proxy, proxy]);
