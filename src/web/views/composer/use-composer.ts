@@ -1,7 +1,7 @@
 /** Sends, edits and stores as a draft what the user types. */
 
 import type { RefObject } from 'preact';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { limits } from '../../../base/limits.ts';
 import { lastEditable } from '../../model/amendments.ts';
 import type { ComposerMode } from '../../model/app-state.ts';
@@ -125,7 +125,7 @@ function useFieldText(
     if (hasKeyboard()) field.current?.focus();
   }, [draftKey, edited]);
   // Another tab removes the draft when it sends a message of its own.
-  useEffect(() => {
+  useLayoutEffect(() => {
     const restore = (): void => {
       if (edited === null && app.settings.draft(draftKey) === '')
         app.settings.setDraft(draftKey, field.current?.value ?? '');
