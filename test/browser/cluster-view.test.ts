@@ -79,6 +79,28 @@ await inBrowser({ label: 'cluster-view' }, async (env) => {
     });
   }
 
+  t.test('cluster view: the summary is not green while a node has an alarm or no leader', async (t) => {
+    const { page } = await env.open(env.url(1, path));
+    await page.locator('.health-good').waitFor();
+    const { id } = await env.cluster.leader();
+    const follower = (id % 3) + 1;
+    let change: object = { alarms: ['disk: low on space'] };
+    await page.route(env.url(follower, '/api/v1/admin/cluster'), async (route) => {
+      const response = await route.fetch();
+      await route.fulfill({ response, json: { ...((await response.json()) as object), ...change } });
+    });
+    const summary = page.locator('.health-warm');
+    await summary.getByText(`Node ${follower} reports alarms.`).waitFor();
+    change = { leader: null };
+    await t.resolves(
+      summary
+        .getByText(`Node ${follower} has no contact with the leader. The chat continues on 2 of 3`)
+        .waitFor(),
+    );
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+    await page.close();
+  });
+
   t.test('cluster view: a narrow screen scrolls in one direction only', async (t) => {
     const { page } = await env.open(env.url(1, path), { width: 360, height: 720 });
     await page.getByText('All 3 nodes are up.').waitFor();

@@ -115,13 +115,17 @@ function Overview({ state, cluster, texts, onCommand }: OverviewProps): JSX.Elem
 
 function Summary({ cluster, texts }: Pick<OverviewProps, 'cluster' | 'texts'>): JSX.Element {
   const { summary, code } = texts;
+  const alarmed = cluster.nodes
+    .filter(({ isUp, info }) => isUp && info?.alarms[0] !== undefined)
+    .map(({ id }) => id);
   const isWhole =
     cluster.leader !== null && !cluster.nodes.some((node) => node.isVoter && (!node.isUp || node.isCutOff));
-  const health = !cluster.hasMajority ? 'bad' : isWhole ? 'good' : 'warm';
+  const health = !cluster.hasMajority ? 'bad' : isWhole && alarmed.length === 0 ? 'good' : 'warm';
   return (
     <div class={`health health-${health}`}>
       <p class="claim">{summaryText(cluster, texts)}</p>
       <p class="lead">{leaderText(cluster, texts)}</p>
+      {alarmed.length > 0 && <p class="lead">{summary.alarms(alarmed)}</p>}
       <dl class="totals">
         <Total value={numberText(cluster.commitIndex, code)} name={summary.committed} />
         <Total

@@ -23,6 +23,7 @@ export const de: Catalogue = {
     continues: (working, voters) => `Der Chat läuft auf ${working} von ${voters} Knoten weiter.`,
     noLeader:
       'Die Knoten können keinen Leader wählen und nehmen keine Nachrichten an. Prüfe ihre Verbindungen.',
+    alarms: (nodes) => `${list(nodes)} ${nodes.length === 1 ? 'meldet' : 'melden'} Alarme.`,
     noAnswer: 'Kein Knoten antwortet dieser Seite.',
     noMajority: (up, voters) =>
       `Nur ${up} von ${voters} Knoten ${up === 1 ? 'läuft' : 'laufen'}. Ohne Mehrheit werden keine Nachrichten angenommen.`,

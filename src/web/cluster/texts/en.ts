@@ -20,6 +20,8 @@ export const en = {
       `${list(nodes)} ${nodes.length === 1 ? 'has' : 'have'} no contact with the leader.`,
     continues: (working: number, voters: number) => `The chat continues on ${working} of ${voters} nodes.`,
     noLeader: 'The nodes cannot elect a leader, so no messages are accepted. Check their connections.',
+    alarms: (nodes: readonly number[]) =>
+      `${list(nodes)} ${nodes.length === 1 ? 'reports' : 'report'} alarms.`,
     noAnswer: 'No node answers this page.',
     noMajority: (up: number, voters: number) =>
       `Only ${up} of ${voters} nodes ${up === 1 ? 'is' : 'are'} up. Without a majority, no messages are accepted.`,
