@@ -80,8 +80,9 @@ t.test('people: shows an account as it is after a command, also a deleted one', 
   await people.run({ kind: 'delete', user: 'ann' });
   t.same(namesIn(people), ['bob', 'carla', 'dora', 'eve'], 'each account once');
   nodes.accounts = [account('abe'), account('al'), ...nodes.accounts];
-  await people.run({ kind: 'disable', user: 'bob' });
-  t.same(namesIn(people), ['abe', 'al', 'bob', 'carla', 'dora', 'eve'], 'new accounts hide no others');
+  nodes.accounts = nodes.accounts.filter(({ name }) => name !== 'bob');
+  await people.run({ kind: 'delete', user: 'bob' });
+  t.same(namesIn(people), ['abe', 'al', 'carla', 'dora', 'eve'], 'also if new accounts fill its page');
 });
 
 t.test('people: a command gives a code, a rejection with its code, or an unknown outcome', async (t) => {

@@ -80,13 +80,18 @@ export class PeopleDirectory {
     const at = this.#pages.findIndex(({ accounts }) => accounts.some(({ name }) => name === user));
     const known = this.#pages[at];
     if (known === undefined) return;
-    const page = await this.#fetch(known.after);
-    if (page === null) return;
-    // New accounts push others out of the page.
-    const last = page.users.at(-1)?.name.toLowerCase() ?? '';
-    const pushedOut = page.more ? known.accounts.filter(({ name }) => name.toLowerCase() > last) : [];
-    this.#pages = this.#pages.with(at, { after: known.after, accounts: [...page.users, ...pushedOut] });
-    this.#show(this.#pages.length === at + 1 ? page.more : this.#state.hasMore);
+    const lastName = (accounts: readonly AccountInfo[]): string => accounts.at(-1)?.name ?? known.after;
+    const accounts: AccountInfo[] = [];
+    let hasMore: boolean;
+    // With new accounts, the same range of names takes several requests.
+    do {
+      const page = await this.#fetch(lastName(accounts));
+      if (page === null) return;
+      accounts.push(...page.users);
+      hasMore = page.more && page.users.length > 0;
+    } while (hasMore && lastName(accounts).toLowerCase() < lastName(known.accounts).toLowerCase());
+    this.#pages = this.#pages.with(at, { after: known.after, accounts });
+    this.#show(this.#pages.length === at + 1 ? hasMore : this.#state.hasMore);
   }
 
   #show(hasMore: boolean): void {
