@@ -26,7 +26,7 @@ async function notify({ title, text, tag, hash }: Notice, playsSound: boolean): 
   await show(title, options);
 }
 
-/** The user sees the newest messages there, until the result is called. Their notification closes, and no tab shows another. */
+/** Closes the notification of a conversation or thread, and suppresses new ones in all tabs until the returned function is called. */
 export function watch(conversation: string, thread: ThreadRoot): () => void {
   let end = (): void => undefined;
   if (!isPermitted()) return end;

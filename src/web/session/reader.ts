@@ -133,7 +133,8 @@ export class Reader {
     this.#updateOpenId();
     if (haveMessagesExpired(before, after)) {
       this.#options.onExpired();
-      if (this.#openConversation?.window === emptyWindow) this.#reloadOpen();
+      const open = this.#openConversation;
+      if (open?.window === emptyWindow && before.get(open.id)?.window.hasNewer) this.#reloadOpen();
     }
     // The conversation was opened before the list was loaded.
     if (wanted !== undefined) await this.open(wanted);

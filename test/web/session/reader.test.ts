@@ -2,7 +2,13 @@
 import t from 'tap';
 import type { ClientEvent } from '../../../src/client/types.ts';
 import type { AmendedEntry, ConversationEntry, MessageEntry } from '../../../src/protocol/requests.ts';
-import { type AppState, defaultSettings, initialState } from '../../../src/web/model/app-state.ts';
+import {
+  type AppState,
+  changeConversation,
+  defaultSettings,
+  initialState,
+} from '../../../src/web/model/app-state.ts';
+import { emptyWindow } from '../../../src/web/model/message-window.ts';
 import { Reader, type ReaderOptions } from '../../../src/web/session/reader.ts';
 import { Store } from '../../../src/web/session/store.ts';
 import { settle } from '../../harness/virtual-clock.ts';
@@ -361,4 +367,24 @@ t.test('reader: if all shown messages of the past have expired, the newest are l
   await settle();
   t.same(chat.texts('d:1:2'), ['text 500']);
   t.match(chat.store.state.conversations.get('d:1:2')?.window, { hasOlder: false, hasNewer: false });
+});
+
+t.test('reader: an expiry elsewhere does not cancel the load of the open conversation', async (t) => {
+  const chat = new ChatSession();
+  const direct = entry({ lastSequence: 500, unread: 499 });
+  chat.conversations = [direct, team];
+  await chat.reader.list();
+  chat.store.update((state) =>
+    changeConversation(state, 'd:1:2', (known) => ({ ...known, window: emptyWindow })),
+  );
+  chat.messages = [message({ sequence: 2 })];
+  const answer = chat.hold();
+  const opening = chat.reader.open('bob');
+  chat.answer = Promise.resolve();
+  chat.messages = [];
+  chat.conversations = [direct, { ...team, firstSequence: 2 }];
+  await chat.reader.list();
+  answer();
+  await opening;
+  t.same(chat.texts('d:1:2'), ['text 2']);
 });
