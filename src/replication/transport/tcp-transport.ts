@@ -23,6 +23,7 @@ import {
   dialerHandshake,
   HandshakeError,
   type HandshakeOptions,
+  type Refusal,
   type SecureConnection,
 } from './secure-connection.ts';
 import { StreamChannel, type StreamHandler, serveStreams } from './stream-frames.ts';
@@ -32,6 +33,8 @@ import { Timers } from './timers.ts';
 
 const redialFirstMs = 20;
 const redialLastMs = 500;
+/** How dialing ends when the peer is away, which is no refusal by this node. */
+const unanswered: ReadonlySet<Refusal> = new Set(['closed', 'handshake-timeout', 'unknown-host']);
 /** Delay after the loss of a link: the peer may have been the leader, and the election goes first. */
 const lostLinkDelayMs = 50;
 /** Delay before the node with the higher number dials. */
@@ -356,7 +359,7 @@ export class TcpTransport implements PeerTransport {
       this.#refusals.log(performance.now(), 'socket', error instanceof Error ? error.message : 'failed');
       return;
     }
-    this.#refusals.count(error.refusal);
+    if (accepted || !unanswered.has(error.refusal)) this.#refusals.count(error.refusal);
     if (error.refusal === 'closed' && !accepted) return;
     if (error.refusal !== 'closed')
       this.#refusals.log(performance.now(), error.refusal, describeRefusal(error));

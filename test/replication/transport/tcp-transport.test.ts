@@ -1,4 +1,5 @@
-import { connect } from 'node:net';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import t from 'tap';
 import { RecordOpener, RecordSealer } from '../../../src/replication/transport/framing.ts';
@@ -96,6 +97,21 @@ t.test('transport: nodes with a wrong key, cluster name or number are refused an
     await stranger.transport.stop();
   }
   t.strictSame(one.links, []);
+});
+
+t.test('transport: dialing a node that is away is not counted as a refusal', async (t) => {
+  const ports = await freePorts(2);
+  let dials = 0;
+  const away = createServer((socket) => {
+    dials += 1;
+    socket.destroy();
+  });
+  t.teardown(() => away.close());
+  await once(away.listen(ports[1], '127.0.0.1'), 'listening');
+  const one = peer(t, ports, 1);
+  await one.transport.start();
+  await until('three dials', () => dials >= 3);
+  t.strictSame(one.transport.counters.refused, {});
 });
 
 t.test('transport: a node does not dial an unlisted node that failed authentication', async (t) => {
