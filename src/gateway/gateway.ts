@@ -82,6 +82,7 @@ export class Gateway {
       peerRefusals: () => options.peerRefusals?.() ?? {},
       storage: options.storage ?? null,
       searchMissing: () => options.search?.missing ?? null,
+      failingHooks: () => this.#bots.failingHooks,
     });
     this.#clusterView = this.#buildClusterView();
     this.#proxies = new TrustedProxies(options.config.trustedProxies);

@@ -28,6 +28,11 @@ export interface Expiry {
   readonly overdueMs?: number;
 }
 
+/** From then on, operators are warned. */
+export function renewByMs({ notAfterMs, overdueMs }: Omit<Expiry, 'path'>): number {
+  return overdueMs ?? notAfterMs - warnMs;
+}
+
 export interface Loaded<Kind extends Material> {
   readonly material: Kind;
   readonly expiries: readonly Expiry[];
@@ -35,6 +40,7 @@ export interface Loaded<Kind extends Material> {
 
 /** A group may read a private key (Debian's `ssl-cert`, systemd credentials), but not change it. */
 export const unsafeKeyMode = 0o037;
+const warnMs = 30 * 86_400_000;
 const fileBytes = 1024 * 1024;
 const hint = `make keys with \`${adminCommand('keys')}\`, see docs/certificates.md`;
 

@@ -13,10 +13,10 @@ import {
   loadServer,
   type Material,
   type PeerMaterial,
+  renewByMs,
 } from './material.ts';
 
 const dayMs = 24 * 3_600_000;
-const warnDays = 30;
 
 /** Provides a port with its current certificate. */
 export interface MaterialSource<Kind extends Material> {
@@ -115,9 +115,10 @@ export class TransportSecurity {
     };
   }
 
-  #warningOf({ path, notAfterMs, overdueMs }: Expiry): string[] {
+  #warningOf(expiry: Expiry): string[] {
+    const { path, notAfterMs, overdueMs } = expiry;
     const nowMs = this.#options.clock.wallMs();
-    if (nowMs <= (overdueMs ?? notAfterMs - warnDays * dayMs)) return [];
+    if (nowMs <= renewByMs(expiry)) return [];
     const days = Math.floor((notAfterMs - nowMs) / dayMs);
     const when = new Date(notAfterMs).toISOString().slice(0, 10);
     const rest = days < 0 ? 'has expired' : `expires in ${days} days`;

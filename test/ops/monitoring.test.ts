@@ -33,7 +33,12 @@ async function storageOf(disk: MemoryDisk): Promise<NodeStorage> {
 
 const disk = new MemoryDisk();
 const storage = await storageOf(disk);
-const { nodes, stop } = await startNodes(1, {}, { storage });
+const expiries = () => [
+  { path: '/public/cert.pem', notAfterMs: 5e9, overdueMs: 4.9e9 },
+  { path: '/peer/cert.pem', notAfterMs: 6e9 },
+];
+const security = { server: null, alarms: () => [], expiries };
+const { nodes, stop } = await startNodes(1, {}, { storage, security });
 t.teardown(stop);
 const textNow = async (): Promise<string> =>
   (await fetch(`http://127.0.0.1:${nodes[0]?.httpPort}/metrics`)).text();
@@ -53,6 +58,12 @@ t.test(
     t.equal(figureOf('conclave_backup_finished_timestamp_seconds'), 0, 'never');
   },
 );
+
+t.test('metrics: of certificates with one file name, the earliest times are reported', async (t) => {
+  const text = await textNow();
+  t.match(text, 'conclave_certificate_not_after_seconds{file="cert.pem"} 5000000\n');
+  t.match(text, `conclave_certificate_renew_by_seconds{file="cert.pem"} ${6e6 - 30 * 86_400}\n`);
+});
 
 t.test('metrics: the time of the last backup survives a restart', async (t) => {
   await storage.backups.finished(1_700_000_000_500);
@@ -92,7 +103,7 @@ t.test('monitoring: the dashboard and the alerts use existing metrics only', asy
   const isKnown = (name: string): boolean =>
     families.has(name) || families.get(name.replace(/_(bucket|sum|count)$/, ''))?.type === 'histogram';
   const expressions = [
-    ...alerts.matchAll(/^ +expr: (.+)$/gm),
+    ...alerts.matchAll(/^ +expr: (.+(?:\n {10}.+)*)/gm),
     ...dashboard.matchAll(/"(?:expr|query)": "(.+)",?$/gm),
   ];
   const names = expressions.flatMap(([, text = '']) => text.match(/\b(conclave|process)_\w+\b/g) ?? []);

@@ -1,7 +1,7 @@
 import { isUnspecified } from '../../base/config.ts';
 import { adminCommand } from '../../base/package-files.ts';
 import type { Checkup } from '../../gateway/operations/checkup.ts';
-import { unsafeKeyMode } from '../../tls/material.ts';
+import { renewByMs, unsafeKeyMode } from '../../tls/material.ts';
 import type { NodeStatus } from '../cluster/status-table.ts';
 import { storageFindings } from './storage-findings.ts';
 import { type Finding, good, look, wrong } from './verdicts.ts';
@@ -53,7 +53,6 @@ export interface ClusterFacts {
 }
 
 const dayMs = 86_400_000;
-const certificateSoonMs = 30 * dayMs;
 const keyOldMs = 365 * dayMs;
 const backupOldMs = 2 * dayMs;
 const skewMs = 1_000;
@@ -116,7 +115,7 @@ function fileFinding(file: FileFacts, { nowMs }: ClusterFacts): Finding {
     const days = Math.floor((notAfterMs - nowMs) / dayMs);
     const renew = `${adminCommand('keys --renew')}, copy the new files, kill -HUP the nodes.`;
     if (days < 0) return wrong(kind, name, 'expired', renew);
-    if (notAfterMs - nowMs < certificateSoonMs) return look(kind, name, `expires in ${days} days`, renew);
+    if (nowMs > renewByMs({ notAfterMs })) return look(kind, name, `expires in ${days} days`, renew);
     if (unnamedHosts.length > 0) {
       return look(kind, name, `does not name ${unnamedHosts.join(', ')}`, nameHosts);
     }
@@ -213,7 +212,7 @@ function checkupFindings(checkup: Checkup, about: string, { nowMs }: ClusterFact
   return [
     ...storageFindings(checkup, about),
     ...checkup.certificates
-      .filter(({ notAfterMs, overdueMs = notAfterMs - certificateSoonMs }) => nowMs > overdueMs)
+      .filter((expiry) => nowMs > renewByMs(expiry))
       .map(({ path, notAfterMs, overdueMs }) => {
         const days = Math.floor((notAfterMs - nowMs) / dayMs);
         const renew =

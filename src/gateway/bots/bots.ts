@@ -75,6 +75,10 @@ export class Bots {
     runner?.setLeading(this.#engine.status().leader === this.#node);
   }
 
+  get failingHooks(): number {
+    return this.#runner?.failing ?? 0;
+  }
+
   alarms(): readonly string[] {
     return this.#runner?.alarms() ?? [];
   }

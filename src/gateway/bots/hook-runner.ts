@@ -86,6 +86,13 @@ export class HookRunner {
     this.#work();
   }
 
+  /** From the replicated progress, so the same on all nodes. */
+  get failing(): number {
+    let count = 0;
+    for (const { failures } of this.#options.view.hooks()) if (failures > 0) count += 1;
+    return count;
+  }
+
   alarms(): readonly string[] {
     let count = 0;
     for (const { suspended } of this.#options.view.hooks()) if (suspended) count += 1;

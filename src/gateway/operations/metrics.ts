@@ -6,7 +6,7 @@ import type { Cursors } from '../../delivery/cursors.ts';
 import type { Hub } from '../../delivery/hub.ts';
 import type { FilesStatus } from '../../files/files.ts';
 import type { EngineStatus, StorageStatus } from '../../replication/ports/engine.ts';
-import type { Expiry } from '../../tls/material.ts';
+import { type Expiry, renewByMs } from '../../tls/material.ts';
 import type { Counters } from '../connections/counters.ts';
 import type { Hasher } from '../secrets/hasher.ts';
 import type { NodeStorage } from './node-storage.ts';
@@ -23,6 +23,7 @@ export interface MetricsSources {
   readonly storage: NodeStorage | null;
   /** Messages missing in the search index; null while unknown. */
   readonly searchMissing: () => number | null;
+  readonly failingHooks: () => number;
 }
 
 const nanosecondsPerSecond = 1e9;
@@ -49,6 +50,16 @@ function kindOf(alarm: string): string {
   return alarmKinds.includes(kind) ? kind : 'other';
 }
 
+/** In seconds. A file can hold several authorities, and files in different directories can have one name. */
+function earliestByFile(expiries: readonly Expiry[], msOf: (expiry: Expiry) => number): [string, number][] {
+  const earliest = new Map<string, number>();
+  for (const expiry of expiries) {
+    const file = basename(expiry.path);
+    earliest.set(file, Math.min(msOf(expiry) / 1_000, earliest.get(file) ?? Number.POSITIVE_INFINITY));
+  }
+  return [...earliest];
+}
+
 export class Metrics {
   readonly #registry = new Registry();
   readonly #loopDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: sampleMs });
@@ -58,6 +69,7 @@ export class Metrics {
     this.#addDisk(sources.status);
     if (sources.storage !== null) this.#addStorage(sources.storage);
     this.#addGateway(sources);
+    this.#addHooks(sources);
     this.#addFiles(sources.files);
     this.#addSecurity(sources);
     this.#addProcess();
@@ -171,7 +183,7 @@ export class Metrics {
     ]);
     this.#counter(
       'conclave_leader_changes_total',
-      'New leaders that this node has seen.',
+      'Times that this node has found a leader, also the same one again.',
       () => counters.leaderChanges,
     );
     this.#counter('conclave_rejections_total', 'Requests that were rejected.', () => counters.rejections);
@@ -197,15 +209,6 @@ export class Metrics {
       'Failed TLS handshakes on the client ports.',
       () => counters.handshakesFailed,
     );
-    this.#labelledCounter(
-      'conclave_webhook_attempts_total',
-      'Requests to webhooks by outcome.',
-      'outcome',
-      () => [
-        ['taken', counters.hookDeliveries],
-        ['failed', counters.hookFailures],
-      ],
-    );
     this.#counter('conclave_bad_frames_total', 'Native frames refused.', () => counters.badFrames);
     this.#gauge('conclave_hash_load', 'Password hashes waiting or running.', () => hasher.load);
     this.#gauge('conclave_subscribers', 'Logged-in connections.', () => hub.subscribers);
@@ -224,6 +227,23 @@ export class Metrics {
       'conclave_search_missing_messages',
       'Messages not in the search index yet; -1 while unknown.',
       () => searchMissing() ?? -1,
+    );
+  }
+
+  #addHooks({ counters, failingHooks }: MetricsSources): void {
+    this.#labelledCounter(
+      'conclave_webhook_attempts_total',
+      'Requests to webhooks by outcome.',
+      'outcome',
+      () => [
+        ['taken', counters.hookDeliveries],
+        ['failed', counters.hookFailures],
+      ],
+    );
+    this.#gauge(
+      'conclave_webhooks_failing',
+      'Webhooks whose next message was not taken at the last attempt.',
+      failingHooks,
     );
   }
 
@@ -271,7 +291,13 @@ export class Metrics {
       'conclave_certificate_not_after_seconds',
       'Unix time at which a certificate in use expires.',
       'file',
-      () => certificates().map(({ path, notAfterMs }) => [basename(path), notAfterMs / 1_000]),
+      () => earliestByFile(certificates(), ({ notAfterMs }) => notAfterMs),
+    );
+    this.#labelled(
+      'conclave_certificate_renew_by_seconds',
+      'Unix time from which the node warns that a certificate in use is not renewed.',
+      'file',
+      () => earliestByFile(certificates(), renewByMs),
     );
     this.#labelledCounter(
       'conclave_peer_connections_refused_total',
@@ -298,6 +324,11 @@ export class Metrics {
         delay.enable();
         return values;
       },
+    );
+    this.#gauge(
+      'process_start_time_seconds',
+      'Unix time of the start.',
+      () => performance.timeOrigin / 1_000,
     );
     this.#gauge('process_resident_memory_bytes', 'Resident memory.', () => process.memoryUsage.rss());
     this.#gauge('process_heap_bytes', 'Heap in use.', () => process.memoryUsage().heapUsed);

@@ -225,10 +225,12 @@ t.test(
     await clock.advance(3_000);
     const [hook] = [...world.machine.hooks()];
     t.match(hook, { suspended: true });
+    t.equal(runner.failing, 1);
     answers.of = () => ({ kind: 'answered', status: 200 });
     world.raw({ kind: 'resume-hook', hook: hook?.id ?? 0 }, world.machine.accountByName('ann')?.id ?? null);
     await clock.advance(2_000);
     t.match([...world.machine.hooks()], [{ cursor: 1, suspended: false }]);
+    t.equal(runner.failing, 0);
     t.equal(attempts.length, 2);
   },
 );
