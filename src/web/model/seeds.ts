@@ -29,6 +29,10 @@ export function ownAddress({
   };
 }
 
+export function originOf({ host, port }: ServerAddress, isSecure: boolean): string {
+  return `${isSecure ? 'https' : 'http'}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
 function defaultPort(protocol: string): number {
   return protocol === 'https:' ? 443 : 80;
 }

@@ -1,27 +1,6 @@
-/** The client library's ports in a browser: WebSocket, random numbers, HTTP, SHA-256. */
-import type { Dialer, Digest, HttpAnswer, HttpCaller, HttpRequest, Secrets } from '../../client/ports.ts';
-import type { ServerAddress } from '../../client/server-pool.ts';
-import { timings } from '../../client/timings.ts';
-
-/** Uses TLS if and only if the page does, as browsers require. */
-export function createDialer(isSecure: boolean): Dialer {
-  return {
-    openMs: timings.browserDialMs,
-    dial(address, listener) {
-      const socket = new WebSocket(`${isSecure ? 'wss' : 'ws'}://${hostOf(address)}/ws?faults`);
-      socket.onopen = () => listener.opened();
-      socket.onmessage = (event: MessageEvent<unknown>) => listener.received(String(event.data));
-      // Called after every failure. Browsers do not give the reason.
-      socket.onclose = ({ code }) => listener.closed(code === 1006 ? 'connection lost' : `closed (${code})`);
-      return {
-        send(text) {
-          if (socket.readyState === WebSocket.OPEN) socket.send(text);
-        },
-        close: () => socket.close(),
-      };
-    },
-  };
-}
+/** The client library's ports in a browser: random numbers, HTTP, SHA-256. */
+import type { Digest, HttpAnswer, HttpCaller, HttpRequest, Secrets } from '../../client/ports.ts';
+import { originOf } from '../model/seeds.ts';
 
 export const browserSecrets: Secrets = {
   hex: (bytes) => hexOf(crypto.getRandomValues(new Uint8Array(bytes))),
@@ -36,7 +15,7 @@ export const browserDigest: Digest = {
 
 export function createHttpCaller(isSecure: boolean): HttpCaller {
   return {
-    call: (address, request) => call(`${isSecure ? 'https' : 'http'}://${hostOf(address)}`, request),
+    call: (address, request) => call(originOf(address, isSecure), request),
   };
 }
 
@@ -68,10 +47,6 @@ async function bodyOf(answer: Response, mostBytes: number): Promise<Uint8Array> 
     pieces.push(next.value);
   }
   return new Uint8Array(await new Blob(pieces).arrayBuffer());
-}
-
-function hostOf({ host, port }: ServerAddress): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
 function hexOf(bytes: Uint8Array): string {
