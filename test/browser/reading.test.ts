@@ -134,6 +134,14 @@ await inBrowser({ label: 'reading-pages' }, async (env) => {
         await type(page, ...Array.from({ length: 9 }, (_, line) => `${at} ${line}`));
       await type(page, 'several', 'lines');
       await inView(page, 'several');
+      for (const _line of [1, 2, 3, 4]) {
+        await page.keyboard.press('Shift+Enter');
+        await page.evaluate(
+          'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))',
+        );
+      }
+      t.ok(await isInView(page, 'several'), 'a growing composer hides no message');
+      await page.locator('#composer').clear();
 
       await page.mouse.move(800, 250);
       await page.mouse.wheel(0, -900);

@@ -158,7 +158,11 @@ function setText(field: HTMLTextAreaElement | null, text: string): void {
 
 /** Adapts the height of the field to its text. */
 function fitHeight(field: HTMLTextAreaElement | null): void {
-  if (field === null) return;
+  if (!field?.parentElement) return;
+  // If the box shrank while the field is measured, the browser would scroll the messages above it.
+  const box = field.parentElement;
+  box.style.height = `${box.offsetHeight}px`;
   field.style.height = 'auto';
   if (field.value !== '' && field.scrollHeight > 0) field.style.height = `${field.scrollHeight}px`;
+  box.style.height = '';
 }
