@@ -3,13 +3,14 @@
  */
 
 import { Component, createRef, type JSX } from 'preact';
+import { systemClock } from '../../../base/system-clock.ts';
 import type { MessageEntry } from '../../../protocol/requests.ts';
 import { selectOpen } from '../../model/app-state.ts';
 import { emptyWindow, findMessage } from '../../model/message-window.ts';
 import { routeToMessage } from '../../model/route.ts';
+import { Scroller } from '../../model/scroller.ts';
 import { isShownIn } from '../../model/threads.ts';
-import type { Row } from '../../model/timeline.ts';
-import { beginsRun } from '../../model/timeline.ts';
+import { beginsRun, type Row } from '../../model/timeline.ts';
 import { VirtualList } from '../../model/virtual-list.ts';
 import type { Reader } from '../../session/reader.ts';
 import { findComposer, navigate } from '../context.ts';
@@ -44,6 +45,7 @@ const maxRounds = 4;
 
 export class Feed extends Component<FeedProps, FeedState> {
   readonly #layout = new VirtualList(estimateHeight);
+  readonly #scroller = new Scroller(systemClock, () => this.#resized());
   readonly #viewport = createRef<HTMLElement>();
   readonly #list = createRef<HTMLDivElement>();
   readonly #before = createRef<HTMLDivElement>();
@@ -51,8 +53,6 @@ export class Feed extends Component<FeedProps, FeedState> {
   #rows: readonly Row[] | null = null;
   #height = 0;
   #width = 0;
-  /** Last known scroll position. */
-  #lastScrollTop = 0;
   #layoutRounds = 0;
   #rendered = { start: 0, end: 0 };
   /** Scroll to the unread marker once it is loaded. */
@@ -91,6 +91,7 @@ export class Feed extends Component<FeedProps, FeedState> {
 
   override componentWillUnmount(): void {
     this.#observer?.disconnect();
+    this.#scroller.stop();
   }
 
   override componentDidUpdate(before: FeedProps): void {
@@ -244,11 +245,10 @@ export class Feed extends Component<FeedProps, FeedState> {
     const { start, end } = this.#rendered;
     for (const [at, row] of list.querySelectorAll(':scope > :not(.is-away)').entries())
       heights.measure(start + at, row.getBoundingClientRect().height);
-    setHeight(this.#before.current, heights.offsetOf(start));
     setHeight(this.#after.current, heights.total - heights.offsetOf(end));
     const top = this.#layout.scrollTop(this.#height);
-    if (Math.abs(box.scrollTop - top) >= 1) box.scrollTop = top;
-    this.#lastScrollTop = box.scrollTop;
+    const placement = { top, above: heights.offsetOf(start), isAtEnd: this.#layout.isAtEnd(this.#height) };
+    this.#scroller.place(box, placement, (height) => setHeight(this.#before.current, height));
     this.#reportPosition();
     const wanted = this.#layout.range(this.#height);
     const isCovered = wanted.start >= start && wanted.end <= end;
@@ -268,16 +268,11 @@ export class Feed extends Component<FeedProps, FeedState> {
    */
   #readScrollPosition(): boolean {
     const box = this.#viewport.current;
-    if (
-      box === null ||
-      box.clientHeight === 0 ||
-      this.#height === 0 ||
-      Math.abs(box.scrollTop - this.#lastScrollTop) < 1
-    )
-      return false;
-    this.#lastScrollTop = box.scrollTop;
+    if (box === null || box.clientHeight === 0 || this.#height === 0) return false;
+    const scrollTop = this.#scroller.read(box);
+    if (scrollTop === null) return false;
     const { hasNewer } = this.props.conversation.window;
-    this.#layout.scrolled({ scrollTop: box.scrollTop, height: box.clientHeight }, isMessage, hasNewer);
+    this.#layout.scrolled({ scrollTop, height: box.clientHeight }, isMessage, hasNewer);
     // The browser also scrolls when a row at the end shrinks, before that row is measured.
     if (!hasNewer && box.scrollHeight - box.scrollTop - box.clientHeight < 1) this.#layout.anchorToEnd();
     return true;
