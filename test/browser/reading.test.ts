@@ -115,6 +115,9 @@ await inBrowser({ label: 'reading-pages' }, async (env) => {
       t.ok(received.split('filler of #other').length < 100, 'few messages of the other group are loaded');
       await page.reload();
       await marked.waitFor();
+      await inView(page, 'first unread');
+      await page.locator('#messages').press('End');
+      await page.getByRole('link', { name: /^open.*unread/ }).waitFor({ state: 'detached' });
       t.same(errors, []);
       await context.close();
     },

@@ -339,6 +339,11 @@ export class Feed extends Component<FeedProps, FeedState> {
       this.#moveFocus(row?.getAttribute('data-key') ?? null, step);
       return;
     }
+    if (event.key === 'End' && !(event.target instanceof HTMLMediaElement)) {
+      // The browser would aim at the estimated end of the loaded messages.
+      event.preventDefault();
+      void this.scrollToNewest();
+    }
     const message = this.#messageOf(row);
     // After a click or jump, letters go to the composer instead.
     if (message === null || row !== event.target || rowKeyAt(row) === this.#clickedKey) return;
