@@ -27,7 +27,7 @@ import { MessageStream } from './message-stream.ts';
 import { NetworkDelay } from './network-delay.ts';
 import type { FileSource, FileTaker } from './ports.ts';
 import { RequestQueue } from './request-queue.ts';
-import { ServerPool } from './server-pool.ts';
+import { type ServerAddress, ServerPool } from './server-pool.ts';
 import { encodeHello } from './session.ts';
 import { SessionKeeper } from './session-keeper.ts';
 import type { Status, StatusListener } from './status.ts';
@@ -222,6 +222,11 @@ export class Client extends ClientRequests {
   /** Number of the connected node. */
   get node(): number | null {
     return this.#connector.active?.node ?? null;
+  }
+
+  /** Address of the connected node, or of the proxy in front of it. */
+  get address(): ServerAddress | null {
+    return this.#connector.active?.server.address ?? null;
   }
 
   /**

@@ -67,7 +67,7 @@ export class Connector {
     this.#candidate = new Candidate({ ...options, standby, host, dial, inUse });
   }
 
-  get active(): Pick<Link, 'node' | 'isCongested' | 'awaitsPong' | 'unsubscribe'> | null {
+  get active(): Pick<Link, 'node' | 'server' | 'isCongested' | 'awaitsPong' | 'unsubscribe'> | null {
     return this.#active;
   }
 
