@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { brotliCompressSync, gzipSync, constants as zlib } from 'node:zlib';
-import { build, type Metafile } from 'esbuild';
+import { build, type ImportKind, type Metafile } from 'esbuild';
 import { writeWhole } from './program-build.ts';
 
 interface Page {
@@ -106,13 +106,16 @@ function writePage(
   );
   if (found === undefined) throw new Error(`${entry} was not bundled`);
   const [script, { cssBundle, imports }] = found;
-  const parts = imports.filter(({ kind }) => kind === 'import-statement').map(({ path }) => path);
+  const imported = (how: ImportKind): string[] =>
+    imports.filter(({ kind }) => kind === how).map(({ path }) => path);
+  const parts = imported('import-statement');
   const [appIcon, font] = [findAsset(metafile, 'app-icon-'), findAsset(metafile, 'inter-latin-wght-normal-')];
   const fontPreload = `<link rel="preload" as="font" crossorigin href="${addressOf(font)}" />`;
   const html = readFileSync(join(source, template), 'utf8')
     .replaceAll('{script}', addressOf(script))
     .replaceAll('{style}', cssBundle === undefined ? '' : addressOf(cssBundle))
     .replaceAll('{preloads}', [...parts.map(preloadOf), fontPreload].join('\n    '))
+    .replaceAll('{later}', imported('dynamic-import').map(preloadOf).join(''))
     .replaceAll('{icon}', addressOf(findAsset(metafile, 'icon-')))
     .replaceAll('{app-icon}', addressOf(appIcon))
     .replaceAll('{manifest}', () => addressOf(writeManifest(target, appIcon)));

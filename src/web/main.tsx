@@ -19,6 +19,8 @@ import { Root } from './views/root.tsx';
 const isSecure = location.protocol === 'https:';
 /** Hidden pages get no animation frames, but their title must stay up to date. */
 const maxFrameMs = 200;
+/** The first screen has the network to itself for so long. */
+const laterMs = 2_000;
 
 /** Runs the action before the next frame, or after a short time if there is none. */
 function beforeNextFrame(action: () => void): void {
@@ -75,3 +77,7 @@ window.addEventListener('beforeunload', (event) => {
 const root = document.getElementById('root');
 if (root !== null) render(<Root app={app} link={link} />, root);
 void registerServiceWorker();
+
+// Emoji and the colours of code: when somebody needs them, the page's node may be down, or have another version.
+const later = document.querySelector<HTMLTemplateElement>('#later');
+if (later !== null) setTimeout(() => document.head.append(later.content), laterMs);

@@ -1,5 +1,8 @@
 /** Two users on the pages of two nodes write messages and send files while the leader is killed. */
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import type { Page } from 'playwright-core';
 import t, { type Test } from 'tap';
 import { until } from '../harness/until.ts';
@@ -7,12 +10,17 @@ import { violationsOf } from './support/accessibility.ts';
 import { type BrowserCluster, inBrowser, screenMs } from './support/browser-cluster.ts';
 import { jumpTo, mark, registerOn, say } from './support/steps.ts';
 
+const hasAllScripts = `document.querySelector('#later').content.children.length === 0 &&
+  [...document.querySelectorAll('link[rel=modulepreload]')].every(({ href }) => performance.getEntriesByName(href).length > 0)`;
+
 /** Visible messages of the open conversation, newest last. */
 async function textsOn(page: Page): Promise<string[]> {
   return page.locator('article .text').allTextContents();
 }
 
-await inBrowser({ label: 'chat-pages' }, async (env) => {
+const config = { previews: { enabled: true, allowPrivate: true } };
+
+await inBrowser({ label: 'chat-pages', config }, async (env) => {
   t.test(
     'page: two users exchange messages and a file, and continue without a reload after the leader was killed',
     async (t) => {
@@ -28,6 +36,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
       await mark(ann.page, hostile, 'read');
       await sendFile(t, ann.page, bob.page, 'plan.bin');
 
+      await until('the page has all its scripts', screenMs, () => ann.page.evaluate<boolean>(hasAllScripts));
       const texts = Array.from({ length: 24 }, (_, at) => `number ${at}`);
       // Requested before, because the notice disappears after a few seconds.
       const lines = Promise.all(
@@ -54,6 +63,7 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
       t.same(await textsOn(ann.page), await textsOn(bob.page), 'both see the same order');
       // The page of the stopped node sends it through another one.
       await sendFile(t, ann.page, bob.page, 'later.bin');
+      await lacksNothing(t, ann.page);
       t.same(await violationsOf(ann.page), [], 'the conversation');
       t.same([...ann.errors, ...bob.errors], []);
 
@@ -69,6 +79,26 @@ await inBrowser({ label: 'chat-pages' }, async (env) => {
     },
   );
 });
+
+/** On a page whose own node is down. */
+async function lacksNothing(t: Test, page: Page): Promise<void> {
+  const site = createServer((_request, response) => {
+    response.setHeader('content-type', 'text/html').end('<title>Release notes</title>');
+  }).listen(0, '127.0.0.1');
+  t.teardown(() => site.close().closeAllConnections());
+  await once(site, 'listening');
+  const link = `http://127.0.0.1:${(site.address() as AddressInfo).port}/notes`;
+  await page.locator('#composer').fill(`:unicorn: ${link}\n~~~js\nconst answer = 42;\n~~~`);
+  await page.keyboard.press('Enter');
+  const row = page.locator('article[data-sequence]', { hasText: link });
+  await t.resolves(row.getByText('🦄').waitFor(), 'emoji by name');
+  await t.resolves(row.locator('code span', { hasText: 'const' }).waitFor(), 'colours of code');
+  await t.resolves(row.getByRole('link', { name: 'Release notes' }).waitFor(), 'the preview of a link');
+  await page.getByRole('navigation').getByRole('button', { name: 'Invite people' }).click();
+  await page.getByRole('button', { name: 'Create link' }).click();
+  await t.resolves(page.getByText('Only administrators').waitFor(), 'a node decides on invitations');
+  await page.keyboard.press('Escape');
+}
 
 /** With the pointer over the messages, which handle events first. */
 async function scrolls(t: Test, page: Page): Promise<void> {

@@ -68,10 +68,12 @@ await inBrowser({ label: 'cluster-view' }, async (env) => {
       const finished: Request[] = [];
       page.on('requestfinished', (request) => finished.push(request));
       const began = performance.now();
-      await page.goto(env.url(1, address), { waitUntil: 'load' });
+      const response = await page.goto(env.url(1, address), { waitUntil: 'load' });
       await page.getByRole('main').getByRole('heading').first().waitFor();
       t.comment(`usable after ${Math.round(performance.now() - began)} ms`);
-      const loaded = await Promise.all([...finished].map((request) => request.sizes()));
+      const [later = ''] = /<template id="later">.*/.exec((await response?.text()) ?? '') ?? [];
+      const needed = finished.filter((request) => !later.includes(`"${new URL(request.url()).pathname}"`));
+      const loaded = await Promise.all(needed.map((request) => request.sizes()));
       const bytes = loaded.reduce((sum, size) => sum + size.responseBodySize + size.responseHeadersSize, 0);
       t.ok(loaded.length >= 3, 'the page, its script and its style');
       t.ok(bytes > 0 && bytes <= 200 * 1024, `${bytes} bytes`);

@@ -1,9 +1,9 @@
 /** Keeps the blob URLs of images, previews of links and files in tabs. The first two are loaded from the cluster when they are shown. */
 import type { FileEntry, PersonEntry } from '../../protocol/requests.ts';
 import type { App } from '../session/app.ts';
-import { fetchPreview } from './browser-login.ts';
 import { fetchBlob, isPreviewable } from './file-blobs.ts';
 import { LoadCache } from './load-cache.ts';
+import { fetchPreview } from './tab-requests.ts';
 
 export interface Loadable<Value> {
   readonly key: string;
@@ -65,7 +65,7 @@ export class Media {
   preview(url: string): Loadable<PagePreview> | null {
     if (!this.#hasPreviews) return null;
     return loadable(this.#previews, url, async () => {
-      const answer = await fetchPreview(url);
+      const answer = await fetchPreview(this.#app.client, url);
       if (answer === 'off') this.#hasPreviews = false;
       if (answer === 'off' || answer === null) return null;
       const { preview } = answer;

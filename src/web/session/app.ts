@@ -116,9 +116,14 @@ export class App {
     return this.login(reply.value.user, password);
   }
 
-  /** Other ways to log in. Empty if the node does not answer. */
-  signInProviders(): Promise<readonly SignInProvider[]> {
-    return this.#ports.browserLogin.providers();
+  /** Other ways to log in. Asks until the node answers, since some people have no password. */
+  async signInProviders(isWanted: () => boolean): Promise<readonly SignInProvider[]> {
+    for (let attempt = 1; isWanted(); attempt++) {
+      const providers = await this.#ports.browserLogin.providers();
+      if (providers !== null) return providers;
+      await (attempt < maxResumeAttempts ? this.#pause(resumeRetryMs) : this.#pauseLong());
+    }
+    return [];
   }
 
   async logout(): Promise<void> {
@@ -310,7 +315,7 @@ export class App {
       attempts === this.#loginAttempts && this.#ports.browser.get(logoutKey) === null;
     let result: LoginResult | null;
     do {
-      await this.#pause(lateResumeMs + this.#ports.random.below(lateResumeMs));
+      await this.#pauseLong();
       result = isWanted() ? await this.#ports.browserLogin.resume() : null;
     } while (isTemporary(result));
     if (result?.kind === 'logged-in' && isWanted()) this.#startChat(result.session, result.user);
@@ -318,6 +323,10 @@ export class App {
 
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => void this.#ports.clock.after(ms, resolve));
+  }
+
+  #pauseLong(): Promise<void> {
+    return this.#pause(lateResumeMs + this.#ports.random.below(lateResumeMs));
   }
 
   #showLogin(reason: AppState['loginReason']): void {

@@ -42,8 +42,8 @@ export interface BrowserLogin {
   resume(): Promise<LoginResult>;
   /** Logs out all tabs. `logged-out`: nobody was logged in. */
   logOut(): Promise<'ended' | 'logged-out' | 'unreachable'>;
-  /** Empty without any, or after a failure. */
-  providers(): Promise<readonly SignInProvider[]>;
+  /** Null after a failure. */
+  providers(): Promise<readonly SignInProvider[] | null>;
 }
 
 export interface SessionPorts {

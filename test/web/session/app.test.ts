@@ -28,6 +28,7 @@ class Browser {
   readonly notices: string[] = [];
   /** Answers requests for the browser login, as the node that served the page does. */
   loginResult: () => LoginResult = () => ({ kind: 'logged-out' });
+  providers: () => Awaited<ReturnType<BrowserLogin['providers']>> = () => [];
   isClaimed = false;
   readonly claims: string[] = [];
   /** Result of logging the browser out. */
@@ -110,7 +111,7 @@ class Browser {
         this.logouts.push(this.logoutResult);
         return this.logoutResult;
       },
-      providers: async () => [],
+      providers: async () => this.providers(),
     };
   }
 }
@@ -569,3 +570,19 @@ for (const [what, meanwhile, me] of [
     t.match(app.store.state, me === null ? { phase: 'login' } : { phase: 'chat', me });
   });
 }
+
+t.test('app: asks for the identity providers until the node answers, or the form is gone', async (t) => {
+  const browser = new Browser();
+  const app = browser.load();
+  const work = { id: 'work', name: 'Example Inc.' };
+  let asked = 0;
+  browser.providers = () => (++asked < 5 ? null : [work]);
+  const found = app.signInProviders(() => true);
+  await browser.clock.advance(60_000);
+  t.same([await found, asked], [[work], 5]);
+
+  asked = 0;
+  const abandoned = app.signInProviders(() => asked < 2);
+  await browser.clock.advance(60_000);
+  t.same([await abandoned, asked], [[], 2]);
+});

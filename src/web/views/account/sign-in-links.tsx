@@ -10,7 +10,11 @@ export function SignInLinks(): JSX.Element | null {
   const texts = useTexts();
   const [providers, setProviders] = useState<readonly SignInProvider[]>([]);
   useEffect(() => {
-    void app.signInProviders().then(setProviders);
+    let isShown = true;
+    void app.signInProviders(() => isShown).then(setProviders);
+    return () => {
+      isShown = false;
+    };
   }, []);
   if (providers.length === 0) return null;
   return (

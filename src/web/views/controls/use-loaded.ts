@@ -6,12 +6,12 @@ import { useSelect } from '../context.ts';
 export function useLoaded<Value>(loadable: Loadable<Value> | null, delayMs = 0): Value | null {
   const [loaded, setLoaded] = useState<{ readonly key: string; readonly value: Value | null } | null>(null);
   // A failed load is repeated after a failover.
-  const leader = useSelect((state) => state.leader);
+  const connection = useSelect(({ node, leader }) => `${node} ${leader}`);
   useEffect(() => {
     if (loadable === null) return;
     const { key, load } = loadable;
     const timer = setTimeout(() => void load().then((value) => setLoaded({ key, value })), delayMs);
     return () => clearTimeout(timer);
-  }, [loadable?.key, leader]);
+  }, [loadable?.key, connection]);
   return loadable?.known ?? (loaded !== null && loaded.key === loadable?.key ? loaded.value : null);
 }

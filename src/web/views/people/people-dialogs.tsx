@@ -4,10 +4,11 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { isQuiet } from '../../model/attention.ts';
 import { personOf } from '../../model/directory.ts';
-import { createInvitation } from '../../platform/browser-login.ts';
+import { createInvitation } from '../../platform/tab-requests.ts';
 import { errorText } from '../../texts/texts.ts';
 import {
   openConversation,
+  useApp,
   useClose,
   useGroupPresence,
   useSelect,
@@ -104,12 +105,13 @@ export function NewConversationDialog(): JSX.Element {
 }
 
 export function InviteDialog(): JSX.Element {
+  const app = useApp();
   const texts = useTexts();
   const words = texts.invite;
   const [link, setLink] = useState<string | null>(null);
   const [error, setError] = useState<string | null>(null);
   const create = async (form: HTMLFormElement): Promise<void> => {
-    const made = await createInvitation(Number(fieldText(form, 'uses')));
+    const made = await createInvitation(app.client, Number(fieldText(form, 'uses')));
     if ('code' in made) setLink(`${location.origin}/#invite=${made.code}`);
     else setError(made.error === 'DENIED' ? words.denied : errorText(texts, made.error));
   };
