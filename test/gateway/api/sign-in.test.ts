@@ -5,6 +5,7 @@ import { parseConfig } from '../../../src/base/config.ts';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import { OperatorClient } from '../../../src/cli/cluster/operator-client.ts';
 import { httpCaller } from '../../../src/client/http-caller.ts';
+import { IdentityProvider } from '../../../src/gateway/api/sign-in/identity-provider.ts';
 import { startNodes, type TestNode, tellAddresses, testOperatorKey, until } from '../../harness/gateway.ts';
 import { LineClient } from '../../harness/line-client.ts';
 import { NativeClient, newSession } from '../../harness/native-client.ts';
@@ -208,6 +209,48 @@ t.test('sign-in: without the provider passwords still work, and nobody waits for
   const waiting = signInAs('u1', one, 'hanging');
   t.ok(await hasPassword('pia'));
   t.match(await waiting, { page: '/#sign-in=provider' });
+});
+
+t.test('sign-in: finds the way in which the provider accepts the secret, and keeps it', async (t) => {
+  provider.people.set('way', { preferred_username: 'wanda' });
+  for (const secretIn of ['header', 'body'] as const) {
+    provider.secretIn = secretIn;
+    for (const requests of [2, 1]) {
+      provider.tokenRequests = 0;
+      t.match(await signInAs('way', one), { page: '/', user: 'wanda' }, secretIn);
+      t.equal(provider.tokenRequests, requests);
+    }
+  }
+});
+
+t.test('sign-in: the cause of a failure says what the provider answered', async (t) => {
+  const [work] = signIn;
+  if (work === undefined) throw new Error('no provider');
+  const callback = `${originOf(one)}/api/v1/sign-in/work/callback`;
+  const causeWith = async (change: object, returned = (address: string) => address): Promise<string> => {
+    const asked = new IdentityProvider({ ...work, ...change }, clock);
+    try {
+      const { address, checks } = await asked.begin(callback);
+      const end = await new Browser().visit(address, (next) => !next.startsWith(callback));
+      return (await asked.finish(new URL(returned(end)), checks)).name;
+    } catch (error) {
+      return String(error);
+    }
+  };
+  provider.person = 'u1';
+  const wrongSecret = await causeWith({ clientSecret: 'mistyped' });
+  t.match(
+    wrongSecret,
+    /refuses "clientId" or its secret.*\/token answered 401: invalid_client.*; then .*not this way/,
+  );
+  t.notMatch(wrongSecret, 'mistyped');
+  t.match(
+    await causeWith({ issuer: `${provider.issuer}/x` }),
+    '/x/.well-known/openid-configuration answered 404',
+  );
+  t.match(await causeWith({ issuer: `${provider.issuer}/?x` }), `calls itself ${provider.issuer}`);
+  const refused = (address: string) => `${address}&error=invalid_scope&error_description=no%0Agroups`;
+  t.match(await causeWith({}, refused), /: invalid_scope: no groups$/);
 });
 
 async function createToken(t: Test, person: string, scopes: readonly string[]) {

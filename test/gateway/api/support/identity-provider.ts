@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import Provider from 'oidc-provider';
 
-export const client = { id: 'conclave', secret: 'a secret of this test' } as const;
+export const client = { id: 'conclave', secret: 'a-secret_of.this~test' } as const;
 
 export type PersonClaims = Readonly<Record<string, unknown>>;
 
@@ -19,6 +19,9 @@ export class TestIdentityProvider {
   readonly people = new Map<string, PersonClaims>();
   /** Subject of whoever logs in next; null: refuses to. */
   person: string | null = null;
+  /** Of the two ways to send the secret, which the provider both lists, it accepts only this one. */
+  secretIn: 'body' | 'header' = 'body';
+  tokenRequests = 0;
   readonly #server: Server;
 
   private constructor(server: Server, issuer: string) {
@@ -59,7 +62,10 @@ export class TestIdentityProvider {
     });
     const serve = provider.callback();
     this.#server.on('request', (request, response) => {
-      if (request.url?.startsWith('/interaction/') !== true) serve(request, response);
+      if (request.url === '/token' && !this.#admits(request)) {
+        const refusal = { error: 'invalid_client', error_description: 'not this way' };
+        response.writeHead(401, { 'content-type': 'application/json' }).end(JSON.stringify(refusal));
+      } else if (request.url?.startsWith('/interaction/') !== true) serve(request, response);
       else void this.#interact(provider, request, response);
     });
   }
@@ -67,6 +73,13 @@ export class TestIdentityProvider {
   stop(): void {
     this.#server.close();
     this.#server.closeAllConnections();
+  }
+
+  /** Does not decode the header. */
+  #admits({ headers: { authorization } }: IncomingMessage): boolean {
+    this.tokenRequests += 1;
+    const expected = `Basic ${btoa(`${client.id}:${client.secret}`)}`;
+    return authorization === (this.secretIn === 'header' ? expected : undefined);
   }
 
   async #interact(provider: Provider, request: IncomingMessage, response: ServerResponse): Promise<void> {
