@@ -6,6 +6,7 @@ import { systemClock } from '../../../src/base/system-clock.ts';
 import { OperatorClient } from '../../../src/cli/cluster/operator-client.ts';
 import { httpCaller } from '../../../src/client/http-caller.ts';
 import { IdentityProvider } from '../../../src/gateway/api/sign-in/identity-provider.ts';
+import { personOf } from '../../../src/gateway/api/sign-in/person.ts';
 import { startNodes, type TestNode, tellAddresses, testOperatorKey, until } from '../../harness/gateway.ts';
 import { LineClient } from '../../harness/line-client.ts';
 import { NativeClient, newSession } from '../../harness/native-client.ts';
@@ -127,6 +128,15 @@ t.test('sign-in: an address that is not verified links nothing', async (t) => {
     t.match(user, /^lee\d$/);
   }
   t.ok(await hasPassword('lee'));
+});
+
+t.test('sign-in: the ID token verifies an address that the user info confirms with a text', async (t) => {
+  const idToken = { iss: 'i', sub: 's', email: 'kim@example.org', email_verified: true };
+  const emailWith = (email: string, verified: unknown) =>
+    personOf(idToken, { email, email_verified: verified }, { groupsClaim: 'groups' }).email;
+  t.equal(emailWith('kim@example.org', 'true'), 'kim@example.org');
+  t.equal(emailWith('kim@example.org', 'false'), undefined);
+  t.equal(emailWith('boss@example.org', 'true'), undefined);
 });
 
 t.test('sign-in: groups give the role of an administrator and take it', async (t) => {

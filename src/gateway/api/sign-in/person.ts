@@ -25,7 +25,9 @@ export function personOf(
   config: Pick<SignInConfig, 'groupsClaim' | 'administrators'>,
 ): Person {
   const claims: Claims = { ...idToken, ...userInfo };
-  const email = emailIn(userInfo) ?? emailIn(idToken);
+  // Amazon Cognito sends the verification as a text in the user info, and properly in the ID token.
+  const isRepeated = userInfo.email === idToken.email && userInfo.email_verified === 'true';
+  const email = isRepeated ? emailIn(idToken) : (emailIn(userInfo) ?? emailIn(idToken));
   const displayName = textIn(claims, 'name').trim();
   const role = roleOf(claims[config.groupsClaim], config.administrators);
   return {
