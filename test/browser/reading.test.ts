@@ -1,6 +1,6 @@
 /** The message list with real keys and wheel events, a long absence, and a reload while the page's node is down. */
 import type { Page } from 'playwright-core';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { connect } from '../../src/client/index.ts';
 import { logInOn, openConversation } from '../harness/chat-page.ts';
 import { until } from '../harness/until.ts';
@@ -27,6 +27,25 @@ async function type(page: Page, ...lines: readonly string[]): Promise<void> {
     await page.keyboard.type(line);
   }
   await page.keyboard.press('Enter');
+}
+
+/** Drags upwards from the message with this text while the wheel turns. */
+async function selectsFar(t: Test, page: Page, text: string): Promise<void> {
+  const first = page.locator('article[data-sequence]').first();
+  const last = page.locator('article[data-sequence]', { hasText: text });
+  const newest = Number(await last.getAttribute('data-sequence'));
+  await last.locator('.text').hover();
+  await page.mouse.down();
+  await page.mouse.move(800, 250, { steps: 3 });
+  await until('the list has moved by several screens', screenMs, async () => {
+    await page.mouse.wheel(0, -400);
+    return Number(await first.getAttribute('data-sequence')) < newest - 100;
+  });
+  await page.mouse.move(800, 260);
+  await page.mouse.up();
+  const lines = (await page.evaluate<string>('String(getSelection())')).split(/\n+/);
+  t.equal(lines.at(-1), text, 'the selection keeps its beginning');
+  t.ok(lines.length > 60, 'and has the rows between');
 }
 
 await inBrowser({ label: 'reading-pages' }, async (env) => {
@@ -118,6 +137,8 @@ await inBrowser({ label: 'reading-pages' }, async (env) => {
       await inView(page, 'first unread');
       await page.locator('#messages').press('End');
       await page.getByRole('link', { name: /^open.*unread/ }).waitFor({ state: 'detached' });
+      await bob.send('#open', 'the end');
+      await selectsFar(t, page, 'the end');
       t.same(errors, []);
       await context.close();
     },

@@ -1,10 +1,7 @@
-/**
- * The message list of a conversation. Renders only visible rows, and loads older and newer messages near its ends.
- */
+/** The message list of a conversation. Renders only visible and selected rows, and loads older and newer messages near its ends. */
 
 import { Component, createRef, type JSX } from 'preact';
 import { systemClock } from '../../../base/system-clock.ts';
-import type { MessageEntry } from '../../../protocol/requests.ts';
 import { selectOpen } from '../../model/app-state.ts';
 import { emptyWindow, findMessage } from '../../model/message-window.ts';
 import { routeToMessage } from '../../model/route.ts';
@@ -19,6 +16,7 @@ import { titleOf } from '../labels.ts';
 import { type FeedContext, FeedRow } from './feed-row.tsx';
 import { actionsOn } from './message-actions.tsx';
 import { estimateHeight, isMessage, rowKeyAt } from './row-keys.ts';
+import { withSelection } from './selected-rows.ts';
 
 interface FeedProps extends FeedContext {
   readonly rows: readonly Row[];
@@ -106,7 +104,11 @@ export class Feed extends Component<FeedProps, FeedState> {
     // Pointer events precede the scroll event, so read the scroll position before it is set again.
     this.#readScrollPosition();
     this.#setRows(rows);
-    this.#rendered = this.#layout.range(this.#height);
+    this.#rendered = withSelection(
+      this.#layout.range(this.#height),
+      this.#layout.heights,
+      this.#list.current,
+    );
     const name = thread === null ? titleOf(conversation, context) : texts.threads.one;
     return (
       <div class="feed-frame">
@@ -344,7 +346,8 @@ export class Feed extends Component<FeedProps, FeedState> {
       event.preventDefault();
       void this.scrollToNewest();
     }
-    const message = this.#messageOf(row);
+    const sequence = Number(row?.getAttribute('data-sequence') ?? Number.NaN);
+    const message = findMessage(this.props.conversation.window, sequence);
     // After a click or jump, letters go to the composer instead.
     if (message === null || row !== event.target || rowKeyAt(row) === this.#clickedKey) return;
     const { context, thread } = this.props;
@@ -356,15 +359,10 @@ export class Feed extends Component<FeedProps, FeedState> {
     action.run();
   }
 
-  #messageOf(row: Element | null): MessageEntry | null {
-    const sequence = Number(row?.getAttribute('data-sequence') ?? Number.NaN);
-    return findMessage(this.props.conversation.window, sequence);
-  }
-
   #moveFocus(from: string | null, step: number): void {
     const { heights } = this.#layout;
     let row = from === null ? heights.count : heights.indexOf(from);
-    if (from === null && step > 0) row = this.#rendered.start - 1;
+    if (from === null && step > 0) row = this.#layout.range(this.#height).start - 1;
     do row += step;
     while (row >= 0 && row < heights.count && !isMessage(heights.keyAt(row) ?? ''));
     const key = heights.keyAt(row);
