@@ -1,8 +1,10 @@
 /** The page with what lies outside of the chat: bots, linked pages, a push service, the browser's PDF viewer. One local server plays them. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import t from 'tap';
 import { connect } from '../../src/client/index.ts';
@@ -152,6 +154,28 @@ await inBrowser(
       await tab.reload();
       await until('the tab can load it again after its message has left the screen', screenMs, isShown);
       await tab.close();
+    });
+
+    t.test('services: of what is dropped, only files are attached, and only on a conversation', async (t) => {
+      const folder = join(env.cluster.root, 'Photos');
+      const file = join(folder, 'list.txt');
+      await mkdir(folder);
+      await writeFile(file, 'one');
+      const session = await context.newCDPSession(page);
+      const drop = async (x: number, files: string[]): Promise<void> => {
+        const data = { items: [], files, dragOperationsMask: 1 };
+        for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
+          await session.send('Input.dispatchDragEvent', { type, x, y: 600, data });
+      };
+      await drop(100, [file]);
+      await drop(700, [folder, file]);
+      await page.getByText('Folders cannot be sent').waitFor();
+      t.same(await page.locator('.attachments bdi').allTextContents(), ['list.txt']);
+      await rm(file);
+      await ann.press('Send');
+      await page.getByText('The file has changed or cannot be read').waitFor();
+      await ann.press('Discard');
+      t.equal(context.pages().length, 1, 'the browser has not opened the file');
     });
 
     t.test('services: an administrator invites people, and the page is an app to install', async (t) => {

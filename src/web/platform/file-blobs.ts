@@ -75,6 +75,14 @@ export function saveBlob(blob: Blob, name: string): void {
   setTimeout(() => URL.revokeObjectURL(address), 60_000);
 }
 
+/** Browsers present a dropped or pasted folder as a file, which is empty or unreadable. Call it during the event. */
+export function folderNamesIn(data: DataTransfer | null): readonly string[] {
+  return [...(data?.items ?? [])].flatMap((item) => {
+    const entry = item.webkitGetAsEntry();
+    return entry?.isDirectory === true ? [entry.name] : [];
+  });
+}
+
 export function toFileSource(file: File): FileSource {
   return {
     name: file.name === '' ? 'image.png' : file.name,

@@ -29,6 +29,7 @@ export function Shell(): JSX.Element {
   useRoute(app);
   useShortcuts(app);
   useImmediateRendering(app);
+  useStrayFileGuard();
   return (
     <div class={`shell${hasOpen ? ' has-open' : ''}`}>
       <button
@@ -100,6 +101,19 @@ function useImmediateRendering(app: App): void {
       for (const kind of actions) window.removeEventListener(kind, render);
     };
   }, [app]);
+}
+
+/** The browser would open a file that is dropped beside a conversation, possibly in place of the chat. */
+function useStrayFileGuard(): void {
+  useEffect(() => {
+    const refuse = (event: DragEvent): void => {
+      if (event.defaultPrevented || event.dataTransfer?.types.includes('Files') !== true) return;
+      event.preventDefault();
+      event.dataTransfer.dropEffect = 'none';
+    };
+    window.addEventListener('dragover', refuse);
+    return () => window.removeEventListener('dragover', refuse);
+  }, []);
 }
 
 /** The column with the focus, else the thread, else the conversation. */

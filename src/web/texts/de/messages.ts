@@ -127,6 +127,8 @@ export const messagesTexts: typeof english.messagesTexts = {
   },
   file: {
     progress: (name) => `${name} wird hochgeladen`,
+    folder: 'Ordner lassen sich nicht senden. Wähle ihre Dateien aus oder packe sie in ein Archiv.',
+    unreadable: 'Die Datei wurde geändert oder ist nicht lesbar. Hänge sie noch einmal an.',
     insecure: 'Zum Senden von Dateien ist HTTPS nötig.',
     open: (name) => `${name} öffnen`,
     cancel: (name) => `${name} nicht senden`,

@@ -125,6 +125,8 @@ export const messagesTexts = {
   },
   file: {
     progress: (name: string) => `Uploading ${name}`,
+    folder: 'Folders cannot be sent. Choose their files, or pack them into an archive.',
+    unreadable: 'The file has changed or cannot be read. Attach it again.',
     insecure: 'Sending files requires HTTPS.',
     open: (name: string) => `Open ${name}`,
     cancel: (name: string) => `Cancel sending ${name}`,

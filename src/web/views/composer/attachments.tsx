@@ -4,7 +4,7 @@ import { type ComponentChildren, createContext, type JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';
 import { type Conversation, provisionalId } from '../../model/conversations.ts';
 import type { ThreadRoot } from '../../model/threads.ts';
-import { isPreviewable, toFileSource } from '../../platform/file-blobs.ts';
+import { folderNamesIn, isPreviewable, toFileSource } from '../../platform/file-blobs.ts';
 import { hasKeyboard } from '../../platform/screen.ts';
 import { findComposer, useApp, useTexts, useViewContext } from '../context.ts';
 import { Glyph } from '../controls/avatar.tsx';
@@ -14,7 +14,8 @@ import { destinationOf } from './use-composer.ts';
 
 export interface Attachment {
   readonly files: readonly File[];
-  add(files: readonly File[]): void;
+  /** `from`: what was dropped or pasted. */
+  add(files: readonly File[], from?: DataTransfer | null): void;
   remove(file: File): void;
   /** Each becomes a message of its own. */
   send(): void;
@@ -45,8 +46,10 @@ export function useAttachment(conversation: Conversation, thread: ThreadRoot): A
     setAll((before) => ({ ...before, [firstKey]: [], [key]: next }));
   return {
     files,
-    add(added) {
-      if (isSecureContext) set([...files, ...added]);
+    add(added, from = null) {
+      const folders = folderNamesIn(from);
+      if (folders.length > 0) app.showError(texts.file.folder);
+      if (isSecureContext) set([...files, ...added.filter(({ name }) => !folders.includes(name))]);
       else app.showError(texts.file.insecure);
       if (hasKeyboard()) findComposer(thread)?.focus();
     },

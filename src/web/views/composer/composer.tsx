@@ -80,7 +80,7 @@ function MessageForm({ conversation, thread, attachment, onSent }: ComposerProps
     const pasted = filesToSend(clipboardData?.getData('text/plain') ?? '', [...(clipboardData?.files ?? [])]);
     if (pasted.length === 0) return;
     event.preventDefault();
-    attachment.add(pasted);
+    attachment.add(pasted, clipboardData);
   };
   return (
     <form

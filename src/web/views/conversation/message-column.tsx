@@ -63,7 +63,8 @@ export function MessageColumn({ conversation, thread, children }: Props): JSX.El
       onDragLeave={(event) => handleDrag(event, false)}
       onDrop={(event) => {
         handleDrag(event, false);
-        attachment.add([...(event.dataTransfer?.files ?? [])]);
+        const files = [...(event.dataTransfer?.files ?? [])];
+        if (files.length > 0) attachment.add(files, event.dataTransfer);
       }}
     >
       {children}

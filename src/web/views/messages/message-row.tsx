@@ -203,9 +203,10 @@ export class OutboxRow extends PureComponent<OutboxRowProps> {
     const { state, key } = entry;
     if (state.kind !== 'refused' && state.kind !== 'unknown') return null;
     const why = state.kind === 'unknown' ? texts.status.unknown : errorText(texts, state.code, state.text);
+    const isUnreadable = state.kind === 'refused' && state.code === 'UNKNOWN_FILE';
     return (
       <div class="trouble">
-        <span>{why}</span>
+        <span>{isUnreadable ? texts.file.unreadable : why}</span>
         <button type="button" onClick={() => app.chat.sender.resend(key)}>
           {texts.status.again}
         </button>
