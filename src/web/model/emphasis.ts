@@ -1,4 +1,6 @@
 /** Puts Markdown around the selected text of the composer, or takes it away. */
+import { shortcutKey } from './keys.ts';
+
 /** By the key that is pressed with Ctrl or Cmd, as in other editors. */
 const marks: Readonly<Record<string, string>> = { b: '**', i: '*', e: '`' };
 
@@ -10,6 +12,7 @@ export interface TextSelection {
 
 interface Key {
   readonly key: string;
+  readonly code: string;
   readonly ctrlKey: boolean;
   readonly metaKey: boolean;
   readonly altKey: boolean;
@@ -17,9 +20,10 @@ interface Key {
 }
 
 /** Null: no such key. */
-export function markOf({ key, ctrlKey, metaKey, altKey, shiftKey }: Key): string | null {
+export function markOf(event: Key): string | null {
+  const { ctrlKey, metaKey, altKey, shiftKey } = event;
   const isCommand = (ctrlKey || metaKey) && !altKey && !shiftKey;
-  return isCommand ? (marks[key.toLowerCase()] ?? null) : null;
+  return isCommand ? (marks[shortcutKey(event)] ?? null) : null;
 }
 
 /** What replaces the text between `from` and `to`, and what is selected afterwards. */

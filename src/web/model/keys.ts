@@ -26,3 +26,14 @@ export function isCharacter(event: Key): boolean {
   if (event.getModifierState('AltGraph')) return true;
   return !ctrlKey && !metaKey && !(altKey && /[a-z0-9]/i.test(key));
 }
+
+/** The key in lower case. On a layout of another script, such as Cyrillic, shortcuts go by the Latin letter in the same place. */
+export function shortcutKey({
+  key,
+  code,
+  altKey,
+}: Pick<Key, 'key' | 'altKey'> & { readonly code: string }): string {
+  // With Alt it may be AltGr, which types a letter.
+  const isOtherScript = !altKey && /^(?!\p{Script=Latin})[\p{L}\p{M}]+$/u.test(key);
+  return (isOtherScript && code.startsWith('Key') ? code.slice(3) : key).toLowerCase();
+}

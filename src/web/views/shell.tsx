@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect } from 'preact/hooks';
 import { shownUnread } from '../model/attention.ts';
 import { addressOrId, lobbyAddress } from '../model/conversations.ts';
-import { isCharacter } from '../model/keys.ts';
+import { isCharacter, shortcutKey } from '../model/keys.ts';
 import { addressFor, hashOf, routeIn } from '../model/route.ts';
 import { listSections } from '../model/sections.ts';
 import { isNarrow } from '../platform/screen.ts';
@@ -131,10 +131,11 @@ function isWriting({ target }: KeyboardEvent): boolean {
 
 function shortcutOf(event: KeyboardEvent, app: App): (() => void) | null {
   const { key, altKey, shiftKey } = event;
+  const letter = shortcutKey(event);
   const isCommand = event.ctrlKey || event.metaKey;
-  if (isCommand && !shiftKey && key.toLowerCase() === 'k') return () => app.showDialog({ kind: 'jump' });
-  if (isCommand && shiftKey && key.toLowerCase() === 'f') return () => app.showDialog({ kind: 'search' });
-  if (isCommand && !shiftKey && key.toLowerCase() === 'u')
+  if (isCommand && !shiftKey && letter === 'k') return () => app.showDialog({ kind: 'jump' });
+  if (isCommand && shiftKey && letter === 'f') return () => app.showDialog({ kind: 'search' });
+  if (isCommand && !shiftKey && letter === 'u')
     return () => activeColumn()?.querySelector<HTMLElement>('[type=file]')?.click();
   // By position, because Option types other characters on a Mac.
   if (altKey && shiftKey && event.code === 'KeyU') return () => navigate(app, { kind: 'unread' });

@@ -28,9 +28,10 @@ t.test('emphasis: a key marks the selected text, and unmarks it again', async (t
 });
 
 t.test('emphasis: only with Ctrl or Cmd alone', async (t) => {
-  const key = { key: 'b', ctrlKey: false, metaKey: false, altKey: false, shiftKey: false };
+  const key = { key: 'b', code: 'KeyB', ctrlKey: false, metaKey: false, altKey: false, shiftKey: false };
   t.equal(markOf({ ...key, ctrlKey: true }), '**');
   t.equal(markOf({ ...key, key: 'I', metaKey: true }), '*');
+  t.equal(markOf({ ...key, key: 'и', ctrlKey: true }), '**');
   t.equal(markOf(key), null);
   t.equal(markOf({ ...key, ctrlKey: true, shiftKey: true }), null);
   t.equal(markOf({ ...key, ctrlKey: true, key: 'k' }), null);

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { isCharacter, isComposing } from '../../../src/web/model/keys.ts';
+import { isCharacter, isComposing, shortcutKey } from '../../../src/web/model/keys.ts';
 
 function pressed(
   key: string,
@@ -43,4 +43,12 @@ t.test('keys: detects key presses that type a character, on any keyboard layout'
   for (const event of [...others, pressed('f', ['Alt'])]) t.notOk(isCharacter(event), event.key);
   t.notOk(isCharacter(pressed('a', [], { isComposing: true })), 'during a composition');
   t.end();
+});
+
+t.test('keys: shortcuts go by the letter on Latin layouts, and by the place on others', async (t) => {
+  const inPlaceOfK = (key: string, altKey = false) => shortcutKey({ key, code: 'KeyK', altKey });
+  for (const key of ['k', 'K', 'л', 'Л', 'κ', 'ל', 'ن']) t.equal(inPlaceOfK(key), 'k', key);
+  for (const key of ['t', 'ł', '+', 'delete']) t.equal(inPlaceOfK(key), key);
+  t.equal(inPlaceOfK('ґ', true), 'ґ', 'typed with AltGr');
+  t.equal(shortcutKey({ key: 'х', code: 'BracketLeft', altKey: false }), 'х');
 });

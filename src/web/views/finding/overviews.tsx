@@ -7,7 +7,7 @@ import type { MessageEntry } from '../../../protocol/requests.ts';
 import { listUnread } from '../../model/attention.ts';
 import type { Conversation } from '../../model/conversations.ts';
 import { addressOrId, firstUnreadOf, unreadCount } from '../../model/conversations.ts';
-import { isCharacter } from '../../model/keys.ts';
+import { isCharacter, shortcutKey } from '../../model/keys.ts';
 import type { Overview, Route } from '../../model/route.ts';
 import { hashOf } from '../../model/route.ts';
 import type { FollowedThread } from '../../model/threads.ts';
@@ -152,7 +152,7 @@ function Digest({ conversation, root, unread, load, onRead }: DigestProps): JSX.
   };
   const handleKey = (event: KeyboardEvent): void => {
     if (event.key === 'Enter' && event.target === section.current) navigate(app, route);
-    else if (event.key.toLowerCase() === 'e' && isCharacter(event) && unread > 0) markRead();
+    else if (shortcutKey(event) === 'e' && isCharacter(event) && unread > 0) markRead();
     else return;
     event.preventDefault();
   };

@@ -3,6 +3,7 @@
 import { Component, createRef, type JSX } from 'preact';
 import { systemClock } from '../../../base/system-clock.ts';
 import { selectOpen } from '../../model/app-state.ts';
+import { shortcutKey } from '../../model/keys.ts';
 import { emptyWindow, findMessage } from '../../model/message-window.ts';
 import { routeToMessage } from '../../model/route.ts';
 import { Scroller } from '../../model/scroller.ts';
@@ -352,7 +353,7 @@ export class Feed extends Component<FeedProps, FeedState> {
     if (message === null || row !== event.target || rowKeyAt(row) === this.#clickedKey) return;
     const { context, thread } = this.props;
     const action = actionsOn(context, { message, thread }).find(
-      ({ key }) => key?.toLowerCase() === event.key.toLowerCase(),
+      ({ key }) => key?.toLowerCase() === shortcutKey(event),
     );
     if (action === undefined) return;
     event.preventDefault();
