@@ -164,6 +164,11 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
     await page.getByRole('option', { name: /^fay/ }).waitFor();
     await page.keyboard.press('Enter');
     t.equal(await composer.inputValue(), '', 'after a complete name, Enter sends without a selection');
+    await page.emulateMedia({ forcedColors: 'active' });
+    await page.keyboard.press('Control+k');
+    await page.getByRole('option', { selected: true }).waitFor();
+    const outline = `getComputedStyle(document.querySelector('[role=option][aria-selected=true]')).outlineStyle`;
+    t.equal(await page.evaluate(outline), 'dashed', 'a contrast theme shows which option is selected');
     t.same(errors, []);
     await page.close();
   });
