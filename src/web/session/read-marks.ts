@@ -31,7 +31,9 @@ export class ReadMarks {
 
   /** Whether the user sees a new message of the open conversation when it arrives. */
   get isWatching(): boolean {
-    return this.#attention.isVisible && this.#attention.isAtEnd && !this.#isAwaitingBacklog;
+    const { isVisible, isAtEnd } = this.#attention;
+    // Until the first list has placed the marker, the view is at its end only because it is almost empty.
+    return isVisible && isAtEnd && !this.#isAwaitingBacklog && this.#store.state.isListLoaded;
   }
 
   setAttention(change: Partial<Attention>): void {

@@ -399,6 +399,7 @@ t.test('app: notifies the user of a new message unless its conversation is visib
   browser.cluster.post('bob', 'ann', 'hello');
   await browser.clock.advance(50);
   t.same(browser.notices, ['bob: hello']);
+  app.store.set({ isListLoaded: true });
   await app.chat.reader.open('bob');
   app.chat.reader.setAttention({ isVisible: true, isAtEnd: true });
   browser.cluster.post('bob', 'ann', 'there?');

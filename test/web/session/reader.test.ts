@@ -161,6 +161,21 @@ for (const isAtEnd of [true, false]) {
   );
 }
 
+t.test('reader: messages that arrive before the first list get the marker', async (t) => {
+  const chat = new ChatSession();
+  chat.conversations = [entry()];
+  await chat.reader.open('bob');
+  for (const sequence of [2, 3]) {
+    chat.reader.setAttention({ isVisible: true, isAtEnd: true });
+    chat.deliver?.(message({ sequence }));
+  }
+  await chat.reader.list();
+  t.has(chat.store.state.conversations.get('d:1:2'), { unread: 2, marker: 2 });
+  t.same(chat.heard, []);
+  chat.reader.setAttention({ isAtEnd: true });
+  t.same(chat.heard, ['read d:1:2 3']);
+});
+
 const notifyAll = { notify: 'all', favourite: false, section: '', hiddenAt: 0, unreadFrom: 0 } as const;
 
 for (const [what, listed, text, mark] of [
