@@ -1,11 +1,11 @@
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /source
 COPY . .
 RUN npm ci --no-audit --no-fund
 RUN npm pack --pack-destination /tmp
 RUN npm install --global --prefix /opt/conclave --no-audit --no-fund /tmp/conclave-*.tgz
 
-FROM node:24-slim
+FROM node:26-slim
 COPY --from=build /opt/conclave /opt/conclave
 COPY container/health.js /opt/conclave/health.js
 # Volumes inherit the owner of the directories that they cover.

@@ -41,7 +41,7 @@ function apply(member, entry) {
 
 /** Until nobody has anything to do. Messages to and from a member that is cut off are lost, as on a real network. */
 function settle() {
-  for (let busy = true; busy; ) {
+  for (let busy = true; busy;) {
     busy = false;
     for (const member of members.values()) {
       for (; member.node.hasReady(); busy = true) carryOut(member);

@@ -101,7 +101,7 @@ class NodeRunner {
     this.#timer = null;
     this.#startedMs = systemClock.monotonicMs();
     // In a session of its own, so that Ctrl-C reaches only this process, which then stops the nodes.
-    const child = spawn(process.execPath, [youngGenerationFlag, ...program.flags, program.path, ...flags], {
+    const child = spawn(process.execPath, [youngGenerationFlag, program, ...flags], {
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: { ...process.env, CONCLAVE_PARENT: 'ipc' },

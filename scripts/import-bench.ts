@@ -18,7 +18,7 @@ import { generatedExports } from './support/generated-exports.ts';
 import { readCommandLine, runToEnd, withCluster } from './support/program.ts';
 
 const program: Program = {
-  command: 'node --import tsx scripts/import-bench.ts',
+  command: 'node scripts/import-bench.ts',
   summary:
     'Imports a tenth of the messages, then all of them, each twice, and shows time, peak memory and the next start.',
   flags: [

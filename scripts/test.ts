@@ -28,11 +28,10 @@ const ownProcess = /^(base\/v8-settings|gateway\/connections\/tls-writes|store\/
 const online = /^(package|ops)\//;
 const offlineEnv = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 /**
- * Optimizing later, inlining less and collecting garbage less often save CPU time in short processes. Only
- * Node.js 20 has the first flag. Programs that tests start get none of them.
+ * Optimizing later, inlining less and collecting garbage less often save CPU time in short processes.
+ * Programs that tests start get none of these flags.
  */
 const flags = [
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=400000'] : []),
   '--initial-old-space-size=256',
   '--liftoff-only',
   '--max-inlined-bytecode-size-cumulative=300',

@@ -18,7 +18,7 @@ const checks: Check[] = [
   { name: 'types of the browser client', command: [...tsc, '--project', 'src/web'] },
   { name: 'types of the library', command: [...tsc, '--project', 'tsconfig.build.json'] },
   { name: 'lint and format', command: ['biome', 'check', '--error-on-warnings', '.'] },
-  { name: 'import rules', command: ['node', '--import', 'tsx', 'test/architecture/imports.test.ts'] },
+  { name: 'import rules', command: ['node', 'test/architecture/imports.test.ts'] },
 ];
 if (!process.argv.includes('--without-tests')) {
   checks.push({ name: 'known vulnerabilities', command: ['npm', 'run', '--silent', 'audit'], skipped: 2 });

@@ -1,4 +1,4 @@
-/** Stores V8's bytecode of a whole script. `module.enableCompileCache` needs Node.js 22, and stores only the functions that have run. */
+/** Stores V8's bytecode of a whole script. `module.enableCompileCache` stores only the functions that have run. */
 import { createHash } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';

@@ -31,7 +31,7 @@ const common = {
   bundle: true,
   platform: 'node',
   format: 'esm',
-  target: 'node20',
+  target: 'node26',
   // Otherwise such a literal becomes a call of `RegExp`, made each time that its line runs.
   supported: { 'regexp-unicode-property-escapes': true },
   external,

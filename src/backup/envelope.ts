@@ -39,8 +39,7 @@ export interface Argon2Cost {
 
 /** Where the secret comes from. */
 export type SecretSource =
-  | { readonly kind: 'key' }
-  | { readonly kind: 'passphrase'; readonly cost: Argon2Cost };
+  { readonly kind: 'key' } | { readonly kind: 'passphrase'; readonly cost: Argon2Cost };
 
 export interface EnvelopeHead {
   readonly source: SecretSource;

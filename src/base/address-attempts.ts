@@ -3,7 +3,7 @@
 const attemptMs = { min: 250, max: 1_000 };
 
 /**
- * Options of `net.connect` for a connection that may take `reachMs`. By default, Node.js 20 abandons each address but the last after 250 ms.
+ * Options of `net.connect` for a connection that may take `reachMs`. By default, Node.js abandons each address but the last after 500 ms.
  * A machine without IPv6 then never reaches a distant host that has both kinds of address.
  */
 export function attemptOptions(reachMs: number): { readonly autoSelectFamilyAttemptTimeout: number } {

@@ -21,13 +21,12 @@ export function startInBackground(
   { program, args = [], env = {} }: BackgroundProgram,
   logger: Logger,
 ): ChildProcess | null {
-  const { path, flags } = findProgram(program);
   const report = (error: unknown): void =>
     logger.error({ program, cause: String(error) }, 'a background process failed');
   let child: ChildProcess;
   try {
-    child = fork(path, args, {
-      execArgv: [...flags],
+    child = fork(findProgram(program), args, {
+      execArgv: [],
       env: { ...process.env, ...env },
       // An inherited stderr would become blocking, for the node too. The child only holds it open, so that a supervisor waits for both.
       stdio: ['ignore', 'ignore', 'pipe', 'ipc', process.stderr.fd],

@@ -82,7 +82,7 @@ export class DigestTable {
    * all the time is listed once, and others at most once.
    */
   *digests(after = ''): Generator<string, void, undefined> {
-    for (let last: string | undefined = after; last !== undefined; ) {
+    for (let last: string | undefined = after; last !== undefined;) {
       const some = this.#restOfPage(last);
       yield* some;
       last = some.at(-1);
@@ -108,7 +108,7 @@ export class DigestTable {
     this.#row = 0;
     const page = this.#pages[this.#page];
     if (page === undefined) return undefined;
-    for (let end = page.count; this.#row < end; ) {
+    for (let end = page.count; this.#row < end;) {
       const middle = (this.#row + end) >>> 1;
       const order = compare(page, middle * this.#rowBytes);
       if (order > 0) end = middle;
@@ -122,7 +122,7 @@ export class DigestTable {
   #pageOfSought(): number {
     const lead = leadOf(sought);
     let from = 0;
-    for (let to = this.#pages.length; to - from > 1; ) {
+    for (let to = this.#pages.length; to - from > 1;) {
       const middle = (from + to) >>> 1;
       const page = this.#pages[middle];
       if (page !== undefined && (page.lead - lead || compare(page, 0)) <= 0) from = middle;

@@ -38,10 +38,8 @@ export function packageFile(path: string): string {
 /** A checkout has `npm run …`; an installed package has the command `conclave`. */
 export const isCheckout = existsSync(packageFile('scripts/build.ts'));
 
-/** Path of the program, and flags that Node.js needs for it. */
-export function findProgram(name: ProgramName): { readonly path: string; readonly flags: readonly string[] } {
-  if (isBuilt) return { path: packageFile(`dist/programs/${name}.js`), flags: [] };
-  return { path: packageFile(programs[name]), flags: ['--import', import.meta.resolve('tsx')] };
+export function findProgram(name: ProgramName): string {
+  return packageFile(isBuilt ? `dist/programs/${name}.js` : programs[name]);
 }
 
 /** How to type an administrative command, e.g. `keys --renew`. */

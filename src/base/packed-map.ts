@@ -112,7 +112,7 @@ export class PackedMap {
   keysWith(value: Uint8Array): readonly string[] {
     const keys: string[] = [];
     for (const { bytes, used } of this.#pages) {
-      for (let at = 0; at < used; ) {
+      for (let at = 0; at < used;) {
         const field = valueField(bytes, at);
         if (isField(bytes, field, value)) keys.push(textOf(wholeKeyAt(bytes, at)));
         at = fieldEnd(bytes, field);
@@ -227,7 +227,7 @@ export class PackedMap {
   /** Replaces the page of the position by pages that are about half full. A large entry gets one of its own. */
   #split({ from, bytes, used }: Page): void {
     const parts: Page[] = [];
-    for (let start = 0; start < used; ) {
+    for (let start = 0; start < used;) {
       let [end, count] = [entryEnd(bytes, start), 1];
       for (; end < used && end - start < used / 2 && entryEnd(bytes, end) - start <= pageBytes; count++)
         end = entryEnd(bytes, end);

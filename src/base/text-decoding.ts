@@ -4,7 +4,7 @@
  */
 import { isAscii, isUtf8 } from 'node:buffer';
 import { CodedError } from './errors.ts';
-import { decodeWindows1252, WesternTextDetector, westernEncoding } from './western-text.ts';
+import { WesternTextDetector, westernEncoding } from './western-text.ts';
 
 /** Each call reads the same bytes from the beginning. */
 export type ReadAgain = () => AsyncIterable<Uint8Array>;
@@ -117,7 +117,6 @@ function decodeAs(bytes: Uint8Array, encoding: string): string {
 
 /** Returns a streaming decoder. `more`: further pieces follow. */
 function newDecoder(encoding: string): (bytes: Uint8Array, more: boolean) => string {
-  if (encoding === westernEncoding) return decodeWindows1252;
   const decoder = new TextDecoder(encoding, { fatal: true });
   return (bytes, more) => {
     try {

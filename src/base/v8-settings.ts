@@ -1,4 +1,4 @@
-import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks';
+import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Clock, Timer } from './clock.ts';
@@ -62,7 +62,7 @@ export class HeapGrowth {
 function onFullCollection(listener: () => void): void {
   new PerformanceObserver((list) => {
     for (const entry of list.getEntries()) {
-      const { detail } = entry as { readonly detail?: NodeGCPerformanceDetail };
+      const { detail } = entry as { readonly detail?: { readonly kind: number } };
       if (detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR) listener();
     }
   }).observe({ type: 'gc' });
@@ -88,7 +88,7 @@ export function keepNewObjectsYoung(): void {
 export const youngGenerationFlag = '--max-semi-space-size=16';
 
 /**
- * Stops the growth of the young generation at 32 MiB in a node that was started without that flag; Node.js 24 allows up to 128 MiB.
+ * Stops the growth of the young generation at 32 MiB in a node that was started without that flag; V8 allows up to 128 MiB.
  * A generation that has shrunk may grow again.
  */
 export function limitYoungGeneration(): void {

@@ -6,16 +6,6 @@ import { CodedError } from './errors.ts';
 
 export const westernEncoding = 'windows-1252';
 
-/** 0x80 to 0x9F by the WHATWG standard. `TextDecoder` of Node 20.18.3 to 24 gives control characters there (nodejs/node#56542). */
-const c1 =
-  '\u20ac\x81\u201a\u0192\u201e\u2026\u2020\u2021\u02c6\u2030\u0160\u2039\u0152\x8d\u017d\x8f' +
-  '\x90\u2018\u2019\u201c\u201d\u2022\u2013\u2014\u02dc\u2122\u0161\u203a\u0153\x9d\u017e\u0178';
-
-export function decodeWindows1252(bytes: Uint8Array): string {
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
-  return text.replace(/[\x80-\x9f]/g, (unit) => c1.charAt(unit.charCodeAt(0) - 0x80));
-}
-
 /** Code pages that texts are commonly confused with. */
 const rivals = [
   'windows-1250',
@@ -109,7 +99,7 @@ export class WesternTextDetector {
 
 function newCodePage(name: string): CodePage {
   const bytes = Uint8Array.from({ length: 128 }, (_, at) => at + 0x80);
-  const text = name === westernEncoding ? decodeWindows1252(bytes) : new TextDecoder(name).decode(bytes);
+  const text = new TextDecoder(name).decode(bytes);
   return { name, characters: [...text], isPossible: true, difference: null };
 }
 

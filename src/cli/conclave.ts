@@ -41,5 +41,5 @@ if (command === undefined || /^(help|--help|-h)$/.test(command)) {
   const program = Object.hasOwn(programs, command) ? programs[command] : undefined;
   // The administrative commands need no `admin` before them.
   if (program !== undefined) process.argv.splice(2, 1);
-  await import(pathToFileURL(findProgram(program ?? 'admin').path).href);
+  await import(pathToFileURL(findProgram(program ?? 'admin')).href);
 }

@@ -93,7 +93,7 @@ async function linkExclusively(part: string, path: string): Promise<boolean> {
 }
 
 async function writeAll(handle: FileHandle, piece: Uint8Array): Promise<void> {
-  for (let at = 0; at < piece.length; ) {
+  for (let at = 0; at < piece.length;) {
     const { bytesWritten } = await handle.write(piece, at);
     at += bytesWritten;
   }
@@ -101,7 +101,7 @@ async function writeAll(handle: FileHandle, piece: Uint8Array): Promise<void> {
 
 async function readExactly(handle: FileHandle, from: number, to: number): Promise<Uint8Array> {
   const bytes = new Uint8Array(to - from);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { bytesRead } = await handle.read(bytes, at, bytes.length - at, from + at);
     if (bytesRead === 0) throw new CodedError('BAD_REQUEST', 'The file became shorter while it was sent.');
     at += bytesRead;

@@ -107,7 +107,7 @@ export function buildHttp(options: HttpOptions): FastifyInstance {
   addOperations(app, options);
   if (options.operators !== null) addOperators(app, options.operators, options.logger);
   app.addHook('preClose', async () => connections.end());
-  const server = separateWebSockets(app.server, options.tls === null ? 'connection' : 'secureConnection');
+  const server = separateWebSockets(app.server);
   const onSocketError = (error: Error): void => {
     // An oversized frame, invalid UTF-8 or a broken connection. `ws` closes the connection with the right code.
     options.counters.badFrames += 1;

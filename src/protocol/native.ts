@@ -56,13 +56,7 @@ interface Unsubscribe {
 }
 
 export type NativeRequest =
-  | Hello
-  | NumberedRequest
-  | QueryRequest
-  | Acknowledge
-  | MarkRead
-  | Ping
-  | Unsubscribe;
+  Hello | NumberedRequest | QueryRequest | Acknowledge | MarkRead | Ping | Unsubscribe;
 
 export interface NodeAddress {
   readonly id: number;

@@ -139,10 +139,7 @@ export interface Ready {
 
 /** Reason for a `StorageError`. */
 export type StorageErrorKind =
-  | 'compacted'
-  | 'unavailable'
-  | 'snapshot-out-of-date'
-  | 'snapshot-temporarily-unavailable';
+  'compacted' | 'unavailable' | 'snapshot-out-of-date' | 'snapshot-temporarily-unavailable';
 
 /** Error thrown by `Storage`. The core handles each kind. */
 export class StorageError extends Error {
@@ -298,10 +295,7 @@ export interface ConfChange {
 
 /** Reason for a refused input. */
 export type ProposalRefusal =
-  | 'proposal-dropped'
-  | 'step-local-message'
-  | 'step-peer-not-found'
-  | 'invalid-conf-change';
+  'proposal-dropped' | 'step-local-message' | 'step-peer-not-found' | 'invalid-conf-change';
 
 /**
  * The leader relies on entries up to `acknowledged`, but this log ends at `lastIndex`: the disk lost acknowledged

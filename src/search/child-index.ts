@@ -55,7 +55,7 @@ export class ChildIndex implements SearchIndex {
   /** In pages, since an answer is parsed in one turn. */
   async readProgress(): Promise<ProgressTable> {
     const progressById = new ProgressTable();
-    for (let after: string | undefined = ''; after !== undefined; ) {
+    for (let after: string | undefined = ''; after !== undefined;) {
       const answer = await this.#request({ kind: 'progress', after, limit: sliceItems });
       const page = answer.kind === 'progress' ? answer.progressById : [];
       for (const [id, progress] of page) progressById.set(id, progress);

@@ -35,7 +35,7 @@ export function* partitionsIn(
   range: IdRange,
   order: 'asc' | 'desc',
 ): Iterable<Partition> {
-  for (let [first, end] = range; ; ) {
+  for (let [first, end] = range; ;) {
     const row = database.get(`select id from message where id >= ? and id < ? order by id ${order} limit 1`, [
       first,
       end,

@@ -119,7 +119,7 @@ export class RecordList {
     firstSequence: number,
     skipped = 0,
   ): Generator<{ readonly key: string; readonly content: Buffer }> {
-    for (let from = skipped; from < this.length; ) {
+    for (let from = skipped; from < this.length;) {
       const { to, bytes } = this.#chunkFrom(from);
       yield { key: chunkKey(stream, firstSequence + from), content: this.#encode(from, to, bytes) };
       from = to;
@@ -143,7 +143,7 @@ export class RecordList {
     const buffer = this.#buffer;
     if (scratch.length < COUNT_BYTES + bytes) scratch = Buffer.allocUnsafeSlow(2 * (COUNT_BYTES + bytes));
     let at = scratch.writeUInt32LE(to - from);
-    for (let next = from; next < to; ) {
+    for (let next = from; next < to;) {
       const start = this.#positions[next] as number;
       let end = start;
       for (; next < to && this.#positions[next] === end; next++) end = buffer.endOf(end);

@@ -56,7 +56,7 @@ export class Sweeper {
     const { gte: first, lt } = streamRange(stream);
     let deleted = 0;
     // Each page begins where the last one ended: otherwise `level` would step over all keys that were deleted so far.
-    for (let gte: string | undefined = first; gte !== undefined; ) {
+    for (let gte: string | undefined = first; gte !== undefined;) {
       if (this.#isStopped || !this.#streams.has(stream)) return;
       const keys: string[] = await readKeys(this.#database, { gte, lt, limit: PAGE_KEYS + 1 });
       [gte] = keys.splice(PAGE_KEYS);

@@ -57,7 +57,7 @@ export class FrameWriter {
   }
 
   *#addBytes(bytes: Buffer): Generator<Uint8Array> {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const taken = bytes.copy(this.#frame, this.#used, at);
       this.#used += taken;
       at += taken;

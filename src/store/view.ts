@@ -53,7 +53,7 @@ export class Cursor {
 
   /** For a large range that is read to its end: pages save a promise for each entry, and `level` reads the next while one is used. */
   async *pages(pageEntries = PAGE_ENTRIES): AsyncGenerator<readonly Entry[], void, undefined> {
-    for (let page = await this.#iterator.nextv(pageEntries); page.length > 0; ) {
+    for (let page = await this.#iterator.nextv(pageEntries); page.length > 0;) {
       const next = this.#iterator.nextv(pageEntries);
       // It is not awaited if the caller stops.
       next.catch(() => undefined);

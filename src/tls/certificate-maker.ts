@@ -15,7 +15,6 @@ import {
   AuthorityKeyIdentifier,
   BasicConstraints,
   Certificate,
-  CryptoEngine,
   Extension,
   ExtKeyUsage,
   GeneralName,
@@ -98,7 +97,7 @@ export async function makeCertificate(order: CertificateOrder, issuer: Issuer): 
   certificate.notAfter.value = new Date(order.notAfterMs);
   certificate.subjectPublicKeyInfo = publicKeyInfo(order.publicKey);
   certificate.extensions = [...extensionsOf(order.use), ...keyIdentifiers(order, issuer)];
-  await certificate.sign(await signingKey(issuer), 'SHA-256', engine);
+  await certificate.sign(await signingKey(issuer), 'SHA-256');
   return toPem(Buffer.from(certificate.toSchema(true).toBER(false)));
 }
 
@@ -108,8 +107,6 @@ export function keyIdentifierOf(certificate: X509Certificate): Buffer | null {
   const found = extensions.find(({ extnID }) => extnID === oid.subjectKeyIdentifier)?.parsedValue;
   return found instanceof OctetString ? Buffer.from(found.valueBlock.valueHexView) : null;
 }
-
-const engine = new CryptoEngine({ name: 'node', crypto: webcrypto });
 
 function signingKey({ privateKey }: Issuer): Promise<webcrypto.CryptoKey> {
   const pkcs8 = createPrivateKey(privateKey).export({ type: 'pkcs8', format: 'der' });

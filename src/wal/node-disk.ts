@@ -146,7 +146,7 @@ class NodeFile implements DiskFile {
   async write(bytes: Uint8Array, offset: number, mayBlock = false): Promise<void> {
     const blocks = mayBlock && this.#fastWrites >= FAST_WRITES;
     const startMs = this.#nowMs();
-    for (let from = 0; from < bytes.length; ) {
+    for (let from = 0; from < bytes.length;) {
       const written = blocks
         ? fs.writeSync(this.#descriptor, bytes, from, bytes.length - from, offset + from)
         : await this.#writeInPool(bytes, from, offset + from);

@@ -89,7 +89,7 @@ function readEnd(bytes: Uint8Array, seal: Seal): LogEnd | null {
   if (bytes.length < seal.end) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let budget = SEARCH_BYTES;
-  for (let at = 0; at < seal.end; ) {
+  for (let at = 0; at < seal.end;) {
     const run = readChain(view, bytes, at);
     if (run.end === seal.end && run.chain === seal.chain) return run;
     // Skip the damaged part and continue at the next valid record.

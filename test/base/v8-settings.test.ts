@@ -40,7 +40,7 @@ t.test('frequent full collections make room for 48 MiB of buffers, until the nex
       rooms.push({ percent, mib: (percent / 100) * getHeapStatistics().used_heap_size / ${MIB} });
     }
     console.log(JSON.stringify(rooms));`;
-  const flags = ['--expose-gc', '--no-incremental-marking', '--import=tsx', '--input-type=module'];
+  const flags = ['--expose-gc', '--no-incremental-marking', '--input-type=module'];
   const output = execFileSync(process.execPath, [...flags, '-e', program], { encoding: 'utf8' });
   const [two, three, one] = JSON.parse(output);
   t.equal(two.percent, 30, 'young collections do not count');
@@ -59,12 +59,7 @@ t.test('new objects stay young, although all earlier ones from the same place ha
       %PrepareFunctionForOptimization(make);
       %OptimizeFunctionOnNextCall(make);
       console.log(%InYoungGeneration(make(0)));`;
-    const flags = [
-      '--allow-natives-syntax',
-      '--max-semi-space-size=1',
-      '--import=tsx',
-      '--input-type=module',
-    ];
+    const flags = ['--allow-natives-syntax', '--max-semi-space-size=1', '--input-type=module'];
     return execFileSync(process.execPath, [...flags, '-e', program], { encoding: 'utf8' }).trim();
   };
   t.equal(isYoungAfter('keepNewObjectsYoung()'), 'true');
@@ -89,9 +84,8 @@ t.test('a semi-space grows to 16 MiB, also where V8 would allow more', async (t)
     const flags = [
       '--min-semi-space-size=1',
       '--max-semi-space-size=32',
-      // While it marks, Node.js 24 lets the young generation overflow.
+      // While it marks, V8 lets the young generation overflow.
       '--no-incremental-marking',
-      '--import=tsx',
       '--input-type=module',
     ];
     const bytes = Number(execFileSync(process.execPath, [...flags, '-e', program]));

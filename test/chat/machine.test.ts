@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import type { Proposal } from '../../src/chat/commands/proposal-codec.ts';
 import type { Command } from '../../src/chat/commands/registry.ts';
@@ -186,7 +186,7 @@ t.test(
   'property: a node restored from stored rows at any point behaves like one that never stopped',
   async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(entry, { minLength: 30, maxLength: 60 }), async (entries) => {
+      fc.property(fc.array(entry, { minLength: 30, maxLength: 60 }), async (entries) => {
         const uninterrupted = createPopulatedWorld();
         const restarted = createPopulatedWorld();
         for (const { proposal, pauseMs, afterwards } of entries) {
@@ -213,7 +213,7 @@ t.test(
 );
 
 t.test('property: message sequences have no gaps, and conversation views are consistent', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { minLength: 30, maxLength: 60 }), (entries) => {
       const world = createPopulatedWorld();
       const last = new Map<string, number>();
@@ -249,7 +249,7 @@ t.test('property: message sequences have no gaps, and conversation views are con
 
 t.test('property: apply never throws, whatever bytes it gets', async () => {
   const world = new World(smallLimits);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       world.applyBytes(bytes);
       world.applyBytes(Uint8Array.of(1, ...bytes));

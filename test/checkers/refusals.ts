@@ -3,16 +3,7 @@ import { limits } from '../../src/base/limits.ts';
 import type { Violation } from './history.ts';
 
 export type RequestedOperation =
-  | 'send'
-  | 'file'
-  | 'history'
-  | 'users'
-  | 'find'
-  | 'register'
-  | 'login'
-  | 'join'
-  | 'delete'
-  | 'amend';
+  'send' | 'file' | 'history' | 'users' | 'find' | 'register' | 'login' | 'join' | 'delete' | 'amend';
 
 /** A request and its outcome. */
 export interface Answer {

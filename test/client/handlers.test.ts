@@ -10,7 +10,7 @@ import { countingSecrets, FakeCluster } from './fake-cluster.ts';
 
 async function bot(...args: string[]) {
   const program = fileURLToPath(new URL('failing-bot.ts', import.meta.url));
-  const child = spawn(process.execPath, ['--import', 'tsx', program, ...args]);
+  const child = spawn(process.execPath, [program, ...args]);
   let [out, err] = ['', ''];
   child.stdout.on('data', (text) => {
     out += text;

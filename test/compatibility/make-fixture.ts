@@ -1,5 +1,5 @@
 /**
- * Writes the fixture of a released version: `node --import tsx test/compatibility/make-fixture.ts FORMAT`. A node of that version stores
+ * Writes the fixture of a released version: `node test/compatibility/make-fixture.ts FORMAT`. A node of that version stores
  * data of every kind, exports it, and is killed, so that its directory contains a state and a log.
  */
 import { spawnSync } from 'node:child_process';
@@ -26,7 +26,7 @@ async function buildClient(outfile: string): Promise<void> {
     minify: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     banner: {
       js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
     },

@@ -1,4 +1,4 @@
-/** Writes the encodings of a released version: `node --import tsx test/compatibility/make-golden.ts FORMAT`. */
+/** Writes the encodings of a released version: `node test/compatibility/make-golden.ts FORMAT`. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

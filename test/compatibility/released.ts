@@ -25,6 +25,9 @@ export const releases = {
   7: '30cb34a',
 } as const;
 
+/** Released sources need these earlier major versions. */
+const releasedPackages = { cookie: 'released-cookie', '@fastify/static': 'released-fastify-static' };
+
 /** Leaves out the keys of the harness that released versions refuse. */
 export const releasedConfig = { previews: undefined };
 
@@ -75,10 +78,11 @@ async function buildPrograms(root: string, entries: readonly string[]): Promise<
     splitting: true,
     // Loading the other packages file by file would slow down each start.
     external: ['argon2', 'classic-level', 'node-sqlite3-wasm', 'esbuild', '@fastify/swagger-ui'],
+    alias: releasedPackages,
     banner: requireBanner,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     plugins: [sourceAddresses],
     logLevel: 'warning',
   });

@@ -1,6 +1,6 @@
 /** Edits, deletions and reactions reach every reader, in any order of reconnections, reads and applied entries. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { decodeMessage } from '../../src/chat/codecs/message-codec.ts';
 import type { Command } from '../../src/chat/commands/registry.ts';
@@ -190,7 +190,7 @@ t.test(
   'amendments: a reader that reconnects at random finally shows the current form of each message',
   async () => {
     await fc.assert(
-      fc.asyncProperty(steps, crowdSizes, async (plan, crowdSize) => {
+      fc.property(steps, crowdSizes, async (plan, crowdSize) => {
         const world = new World({ crowdSize });
         const screen = new Screen(world, world.accounts[0] ?? 0);
         for (const step of plan) await play(world, screen, step);

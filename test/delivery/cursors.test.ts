@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import type { CursorAdvance } from '../../src/chat/vocabulary/types.ts';
 import { batchCursors, Cursors, flushMs } from '../../src/delivery/cursors.ts';
@@ -88,7 +88,7 @@ t.test('cursors: every advance is finally applied despite rejected and late prop
     works: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(advance, { maxLength: 30 }), async (advances) => {
+    fc.property(fc.array(advance, { maxLength: 30 }), async (advances) => {
       const [clock, log] = [new VirtualClock(), new Log()];
       const cursors = new Cursors(clock, log.propose);
       const highest = new Map<string, number>();

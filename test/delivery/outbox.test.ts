@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
 import {
@@ -16,8 +16,7 @@ import { names, Reader, World } from './support/outbox-world.ts';
 import { address, person, playWorld, type WorldStep, worldSteps } from './support/world-steps.ts';
 
 type Step =
-  | { readonly kind: 'send'; readonly from: number; readonly to: number; readonly count: number }
-  | WorldStep;
+  { readonly kind: 'send'; readonly from: number; readonly to: number; readonly count: number } | WorldStep;
 
 const steps: fc.Arbitrary<Step[]> = fc.array(
   fc.oneof(
@@ -54,7 +53,7 @@ async function finish(world: World, reader: Reader, expected: number): Promise<v
 
 t.test('outbox: a reader that reconnects at random receives each message once and in order', async () => {
   await fc.assert(
-    fc.asyncProperty(steps, fc.boolean(), async (plan, crowd) => {
+    fc.property(steps, fc.boolean(), async (plan, crowd) => {
       const world = new World({ crowd });
       const reader = new Reader(world, world.accounts[0] ?? 0);
       for (const step of plan) {

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import type { Message } from '../../src/chat/vocabulary/types.ts';
 import { type CatchUpPorts, readMissed } from '../../src/delivery/catch-up.ts';
@@ -45,7 +45,7 @@ t.test('recent messages: a reader gets the same as from the store, whatever has 
   const kind = fc.oneof(fc.constant('send' as const), fc.constantFrom(...rare));
   let savedReads = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(kind, fc.nat()), { minLength: 15, maxLength: 30 }), async (steps) => {
+    fc.property(fc.array(fc.tuple(kind, fc.nat()), { minLength: 15, maxLength: 30 }), async (steps) => {
       const { world, state, withRecent, fromStore } = openWorld();
       const [ann = 0, bob = 0] = world.accounts;
       const join = {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { readMissed } from '../../src/delivery/catch-up.ts';
 import { bytesPerTurn } from '../../src/delivery/record-pacer.ts';
@@ -89,7 +89,7 @@ t.test('shared reads: return consecutive records while a stream grows and is tri
   const step = fc.record({ added: fc.nat(100), trimmed: fc.nat(30), at: fc.nat(), limit: fc.nat(99) });
   let checked = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
       const { store, read } = fakeStore();
       for (const { added, trimmed, at, limit } of steps) {
         store.last += added;

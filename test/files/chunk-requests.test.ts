@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import {
   type ChunkRequest,
@@ -34,7 +34,7 @@ const request: fc.Arbitrary<ChunkRequest> = fc.oneof(
 );
 
 t.test('chunk requests: decoding an encoded request returns the same request', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(request, (asked) => {
       t.same(decodeRequest(encodeRequest(asked)), asked);
     }),
@@ -42,7 +42,7 @@ t.test('chunk requests: decoding an encoded request returns the same request', a
 });
 
 t.test('chunk requests: decoding invalid bytes never throws', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(request, fc.nat(), fc.integer({ min: 0, max: 255 }), (asked, where, byte) => {
       const bytes = encodeRequest(asked).slice();
       bytes[where % bytes.length] = byte;
@@ -50,7 +50,7 @@ t.test('chunk requests: decoding invalid bytes never throws', async () => {
       decodeRequest(bytes.subarray(0, where % bytes.length));
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat({ max: 100 }), (bytes, count) => {
       decodeRequest(bytes);
       decodeStored(bytes);

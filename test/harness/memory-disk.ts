@@ -246,7 +246,7 @@ function keepsLive(plan: CrashPlan): boolean {
 
 function sectors(offset: number, bytes: Uint8Array): readonly Change[] {
   const parts: Change[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = Math.min(bytes.length, at + SECTOR_BYTES - ((offset + at) % SECTOR_BYTES));
     parts.push({ kind: 'write', offset: offset + at, bytes: bytes.subarray(at, end) });
     at = end;

@@ -90,7 +90,7 @@ export class NativeClient {
 
   /** Returns the first received object that matches, waiting if necessary. Rejects when the connection closes before. */
   async next(matches: (frame: Frame) => boolean): Promise<Frame> {
-    for (let seen = 0; ; ) {
+    for (let seen = 0; ;) {
       for (; seen < this.received.length; seen++) {
         const frame = this.received[seen];
         if (frame !== undefined && matches(frame)) return frame;

@@ -55,7 +55,7 @@ function sampleOf(line: string): Sample {
   const [, name, labelText = '', valueText = ''] = samplePattern.exec(line) ?? [];
   if (name === undefined) throw new Error(`no sample: ${line}`);
   const labels = new Map<string, string>();
-  for (let rest = labelText; rest !== ''; ) {
+  for (let rest = labelText; rest !== '';) {
     const [whole = '', label, value] = labelPattern.exec(rest) ?? [];
     if (label === undefined || value === undefined || labels.has(label)) throw new Error(`labels: ${line}`);
     labels.set(label, value);

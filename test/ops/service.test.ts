@@ -62,7 +62,7 @@ WorkingDirectory=/opt/conclave
 ExecStart=
 ExecStart=/usr/bin/node --import tsx src/main.ts
 END
-    [ -e /usr/bin/node ] || ln -s '${process.execPath}' /usr/bin/node
+    [ /usr/bin/node -ef '${process.execPath}' ] || ln -sf '${process.execPath}' /usr/bin/node
     systemctl daemon-reload
   `);
 

@@ -1,5 +1,5 @@
 import { deepStrictEqual, ok } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
 import { isCompactFrame, jsonOf, packCompact, unpackCompact } from '../../src/protocol/compact-frames.ts';
@@ -49,14 +49,14 @@ t.test('compact frames: carry the same objects as JSON, within the size of a fra
       parts.map((each) => JSON.parse(jsonOf(each))),
     );
   });
-  t.doesNotThrow(() => fc.assert(property, runs));
+  await t.resolves(fc.assert(property, runs));
 });
 
 t.test('compact frames: a node accepts and refuses the same requests as in JSON', async (t) => {
   const property = fc.property(fc.array(part, { maxLength: 6 }), (parts) => {
     deepStrictEqual(packCompact(parts).flatMap(parseNative), parts.map(jsonOf).flatMap(parseNative));
   });
-  t.doesNotThrow(() => fc.assert(property, runs));
+  await t.resolves(fc.assert(property, runs));
 });
 
 t.test('compact frames: the example of the manual', async (t) => {
@@ -90,5 +90,5 @@ t.test('compact frames: a malformed one is refused as a whole', async (t) => {
       parseNative([`*[${numbers}]`, ...texts].join('\0'));
     },
   );
-  t.doesNotThrow(() => fc.assert(property, runs));
+  await t.resolves(fc.assert(property, runs));
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { numberedName, safeFileName, safeMediaType } from '../../src/protocol/file-name.ts';
 import { anyText } from '../harness/any-text.ts';
@@ -56,7 +56,7 @@ t.test('file name: a long name is shortened but keeps its extension', async (t) 
 });
 
 t.test('file name: the result is always a safe base name, and a safe name is not changed again', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(anyText({ maxLength: 400 }), (wish) => {
       const name = safeFileName(wish);
       const isSafe =

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { escapeLine } from '../../src/protocol/escape.ts';
 import { formatMsgid, sequenceOfMsgid } from '../../src/protocol/irc/identifiers.ts';
@@ -44,7 +44,7 @@ t.test('irc codec: reads back what it writes', async (t) => {
     );
     return tags.get('tag') === tag && params.length === 2 && params[1] === last;
   });
-  t.doesNotThrow(() => fc.assert(property, runs));
+  await t.resolves(fc.assert(property, runs));
 });
 
 t.test('irc codec: no content adds a line, a tag, a parameter or a control character', async (t) => {
@@ -53,7 +53,7 @@ t.test('irc codec: no content adds a line, a tag, a parameter or a control chara
     const { tags, params, isTooLong } = parseLine(line);
     return !/\p{Cc}|\p{Cs}/u.test(line) && tags.size === 1 && params.length === 2 && !isTooLong;
   });
-  t.doesNotThrow(() => fc.assert(property, runs));
+  await t.resolves(fc.assert(property, runs));
 });
 
 t.test('irc codec: splitting loses nothing but blank lines', async (t) => {
@@ -71,7 +71,7 @@ t.test('irc codec: splitting loses nothing but blank lines', async (t) => {
       byteLength(text) === Buffer.byteLength(text)
     );
   });
-  t.doesNotThrow(() => fc.assert(property, runs));
+  await t.resolves(fc.assert(property, runs));
   t.strictSame(
     splitText('one two three', 9).map(({ text }) => text),
     ['one two ', 'three'],

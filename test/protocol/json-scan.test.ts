@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { parseStrictJson } from '../../src/protocol/json-scan.ts';
 
@@ -7,7 +7,7 @@ const key = fc.constantFrom(
   '"\\u0061"',
   '"0"',
   '":"',
-  // Not a single backslash: after that key, `JSON.parse` of Node.js 24 and 26 takes "\u0061" for it too.
+  // Not a single backslash: after that key, `JSON.parse` of Node.js 26 takes "\u0061" for it too.
   '"b\\\\"',
   '"\\":"',
   '""',
@@ -38,6 +38,6 @@ t.test(
       json(4),
       ({ text, isStrict }) => (parseStrictJson(text) !== undefined) === isStrict,
     );
-    t.doesNotThrow(() => fc.assert(property, { seed: 19, numRuns: 3_000 }));
+    await t.resolves(fc.assert(property, { seed: 19, numRuns: 3_000 }));
   },
 );

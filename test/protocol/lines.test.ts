@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { type Line, LineSplitter } from '../../src/protocol/lines.ts';
 import { anyText } from '../harness/any-text.ts';
@@ -28,12 +28,12 @@ t.test(
 
 t.test('property: the lines do not depend on how the bytes are divided into chunks', async () => {
   const line = anyText({ maxLength: 30 }).map((text) => text.replace(/[\n\r\0]/g, ''));
-  fc.assert(
-    fc.property(fc.array(line), fc.infiniteStream(fc.integer({ min: 1, max: 7 })), (all, sizes) => {
+  await fc.assert(
+    fc.property(fc.array(line), fc.iterator(fc.integer({ min: 1, max: 7 })), (all, sizes) => {
       const bytes = bytesOf(all.map((text) => `${text}\r\n`).join(''));
       const splitter = new LineSplitter();
       const found: string[] = [];
-      for (let from = 0; from < bytes.length; ) {
+      for (let from = 0; from < bytes.length;) {
         const size = sizes.next().value ?? 1;
         found.push(...texts(splitter.push(bytes.subarray(from, from + size))));
         from += size;
@@ -102,7 +102,7 @@ t.test('lines: a line with invalid UTF-8 or NUL is refused, and later lines are 
 });
 
 t.test('property: no input makes it throw, and its buffer is bounded', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), (chunks) => {
       const splitter = new LineSplitter(16);
       return chunks.every((chunk) => {

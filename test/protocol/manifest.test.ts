@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { isDigest } from '../../src/base/digest-table.ts';
 import {
@@ -46,7 +46,7 @@ t.test('manifest: inconsistent and invalid bytes are refused', async (t) => {
   const otherSize = whole.slice();
   otherSize[5] = 1;
   t.equal(decodeManifest(otherSize), null, 'another chunk size');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       const manifest = decodeManifest(bytes);
       return manifest === null || Buffer.compare(encodeManifest(manifest), bytes) === 0;

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
 import type { NativeFrame, NativeReply } from '../../src/protocol/native.ts';
@@ -133,7 +133,7 @@ t.test('property: parsing never throws, and accepted requests equal the JSON inp
       return text.slice(0, at % text.length) + put + text.slice((at % text.length) + 1);
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(frame, (text) => {
       const inputs = parseNative(text);
       if (inputs.some((input) => input.kind === 'invalid')) return true;
@@ -206,7 +206,7 @@ t.test('property: entries of any sizes are split into parts that fit, whole and 
       );
     },
   );
-  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: 50 }));
+  await t.resolves(fc.assert(property, { seed: 1, numRuns: 50 }));
 });
 
 t.test('encode: the largest possible message fits into a frame', async (t) => {

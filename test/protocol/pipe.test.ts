@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { type ErrorCode, errorTable } from '../../src/base/errors.ts';
 import { detectDialect } from '../../src/protocol/detect.ts';
@@ -227,7 +227,7 @@ t.test(
     t.equal(escapeLine('a\nb\r\tc'), 'a\\nb\\x0d\\x09c');
     t.equal(escapeLine('\u001b[31m\u009b\u007f\u0000'), '\\x1b[31m\\x9b\\x7f\\x00');
     t.equal(escapeLine('\u202eevil\u2066\u2028'), '\\u202eevil\\u2066\\u2028');
-    fc.assert(
+    await fc.assert(
       fc.property(anyText(), (text) => {
         const line = formatPipePush({ from: 'ann', to: 'bob', text });
         return !/[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/u.test(line);
@@ -239,7 +239,7 @@ t.test(
 
 t.test('pipe: parsing never throws, and error texts contain no line breaks', async () => {
   const field = fc.oneof(anyText(), fc.constantFrom('1', '6', 'd', 'h', '#g', '999999999999'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(field, { maxLength: 5 }), (fields) => {
       const result = parsePipe(fields.join('|'));
       return result.kind !== 'invalid' || !/[\r\n]/.test(result.text);

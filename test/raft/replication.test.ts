@@ -374,7 +374,7 @@ t.test('scenario 5: a crash of any nodes between append and fsync loses no ackno
 t.test('synchronous mode: a cluster replicates with ready() and advance()', (t) => {
   const cluster = new Cluster(three, { asyncStorageWrites: false });
   const pump = (): void => {
-    for (let busy = true; busy; ) {
+    for (let busy = true; busy;) {
       busy = false;
       for (const member of cluster.members.values()) {
         while (member.raw.hasReady()) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
 import {
@@ -32,7 +32,7 @@ function entry(term: number, index: number, size = 0): Entry {
 
 const runs = { numRuns: 100, seed: 20 };
 
-t.test('entry window: it behaves like an array under random pushes, truncations and releases', (t) => {
+t.test('entry window: it behaves like an array under random pushes, truncations and releases', async (t) => {
   const step = fc.tuple(fc.constantFrom('push', 'truncate', 'release', 'restart'), fc.nat(1500));
   const property = fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
     const window = new EntryWindow(7);
@@ -68,9 +68,8 @@ t.test('entry window: it behaves like an array under random pushes, truncations 
     }
     return true;
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
   t.pass();
-  t.end();
 });
 
 t.test('entry window: access outside its range throws', (t) => {
@@ -234,7 +233,7 @@ t.test('inflights: the window behaves like a queue with limits in messages and b
 
 t.test(
   'quorum: the committed index is the highest that majorities of both configurations acknowledged',
-  (t) => {
+  async (t) => {
     const ids = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 7 });
     const acks = fc.array(fc.option(fc.nat(9), { nil: undefined }), { minLength: 10, maxLength: 10 });
     const reaches = (
@@ -250,26 +249,27 @@ t.test(
       const more = reaches(one, index + 1, acked) && reaches(other, index + 1, acked);
       return holds && !more && majorityCommitted(one, (id) => acked[id]) >= index;
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
     t.pass();
-    t.end();
   },
 );
 
-t.test('quorum: an outcome decided by some of the votes does not change with the remaining ones', (t) => {
-  const ids = fc.uniqueArray(fc.integer({ min: 1, max: 6 }), { minLength: 1, maxLength: 5 });
-  const ballots = fc.array(fc.boolean(), { minLength: 7, maxLength: 7 });
-  const property = fc.property(ids, ids, ballots, fc.nat(6), (one, other, votes, known) => {
-    const early = jointVote(one, other, (id) => (id <= known ? votes[id] : undefined));
-    const final = jointVote(one, other, (id) => votes[id]);
-    return final !== 'pending' && (early === 'pending' || early === final);
-  });
-  fc.assert(property, runs);
-  t.pass();
-  t.end();
-});
+t.test(
+  'quorum: an outcome decided by some of the votes does not change with the remaining ones',
+  async (t) => {
+    const ids = fc.uniqueArray(fc.integer({ min: 1, max: 6 }), { minLength: 1, maxLength: 5 });
+    const ballots = fc.array(fc.boolean(), { minLength: 7, maxLength: 7 });
+    const property = fc.property(ids, ids, ballots, fc.nat(6), (one, other, votes, known) => {
+      const early = jointVote(one, other, (id) => (id <= known ? votes[id] : undefined));
+      const final = jointVote(one, other, (id) => votes[id]);
+      return final !== 'pending' && (early === 'pending' || early === final);
+    });
+    await fc.assert(property, runs);
+    t.pass();
+  },
+);
 
-t.test('configuration: any change either results in a valid configuration or is rejected', (t) => {
+t.test('configuration: any change either results in a valid configuration or is rejected', async (t) => {
   const change: fc.Arbitrary<ConfChangeSingle> = fc.record({
     type: fc.constantFrom('add-voter', 'add-learner', 'remove', 'update'),
     id: fc.nat(5),
@@ -301,7 +301,6 @@ t.test('configuration: any change either results in a valid configuration or is 
     }
     return true;
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
   t.pass();
-  t.end();
 });

@@ -13,7 +13,7 @@ const [, second] = partitionOf(0).ids;
 t.test('partitions: cover all ids without overlap, and are few for a long log', async (t) => {
   const tables = new Set<string>();
   const wrong: number[] = [];
-  for (let id = 0; id < 1e9; ) {
+  for (let id = 0; id < 1e9;) {
     const { table, ids } = partitionOf(id);
     if (ids[0] !== id || partitionOf(ids[1] - 1).table !== table || tables.has(table)) wrong.push(id);
     tables.add(table);

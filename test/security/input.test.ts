@@ -2,7 +2,7 @@
  * Invalid input. README.md lists these tests by requirement. The fuzzing is bounded and seeded: a failure prints the seed that repeats it.
  */
 import { connect } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { WebSocket } from 'ws';
 import { limits } from '../../src/base/limits.ts';
@@ -122,7 +122,7 @@ t.test('input: fuzzed lines never crash, hang or grow a node', async (t) => {
   );
   const seed = 20261126;
   await fc.assert(
-    fc.asyncProperty(fc.array(line, { minLength: 5, maxLength: 40 }), async (lines) => {
+    fc.property(fc.array(line, { minLength: 5, maxLength: 40 }), async (lines) => {
       const socket = connect({ host: '127.0.0.1', port: one.chatPort });
       socket.on('error', () => undefined);
       socket.resume();
@@ -177,18 +177,14 @@ t.test('input: fuzzed frames never crash, hang or grow a node', async (t) => {
     ),
   );
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(frame, { minLength: 1, maxLength: 20 }),
-      fc.boolean(),
-      async (frames, greets) => {
-        const client = greets
-          ? await NativeClient.greet(two.httpPort, newSession())
-          : await NativeClient.open(two.httpPort);
-        for (const text of frames) client.send(text);
-        client.send('{');
-        await client.closed();
-      },
-    ),
+    fc.property(fc.array(frame, { minLength: 1, maxLength: 20 }), fc.boolean(), async (frames, greets) => {
+      const client = greets
+        ? await NativeClient.greet(two.httpPort, newSession())
+        : await NativeClient.open(two.httpPort);
+      for (const text of frames) client.send(text);
+      client.send('{');
+      await client.closed();
+    }),
     { numRuns: 60, seed: 20261126 },
   );
   const client = await NativeClient.join(two.httpPort, 'afterwards');

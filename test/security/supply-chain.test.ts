@@ -47,7 +47,8 @@ t.test('supply chain: every package comes from the registry and is pinned by its
     ...manifest.devDependencies,
   });
   const direct = versions.filter(
-    ([name, version]) => !/^[\^~]?\d/.test(version) || lock.packages[`node_modules/${name}`] === undefined,
+    ([name, version]) =>
+      !/^(npm:[\w@/-]+@)?[\^~]?\d/.test(version) || lock.packages[`node_modules/${name}`] === undefined,
   );
   t.strictSame(direct, [], 'no package from a URL or file, or missing in the lock file');
 });

@@ -6,8 +6,7 @@ import type { World } from './world.ts';
 
 /** The part that all kinds of replies have in common. */
 type ReplySummary =
-  | { readonly kind: 'receipt' | 'unknown' }
-  | { readonly kind: 'rejection'; readonly code: Answer['outcome'] };
+  { readonly kind: 'receipt' | 'unknown' } | { readonly kind: 'rejection'; readonly code: Answer['outcome'] };
 
 export class Answers {
   readonly all: Answer[] = [];

@@ -166,7 +166,7 @@ export class Inode {
 /** Splits a write into sectors, which a disk writes atomically. Offsets are relative to the write. */
 function sectors(offset: number, length: number): readonly (readonly [from: number, to: number])[] {
   const parts: [number, number][] = [];
-  for (let from = 0; from < length; ) {
+  for (let from = 0; from < length;) {
     const to = Math.min(length, from + SECTOR_BYTES - ((offset + from) % SECTOR_BYTES));
     parts.push([from, to]);
     from = to;

@@ -157,7 +157,7 @@ function planFaults({ profile, endMs, nodes }: Chosen, random: Random): readonly
   const planned: PlannedFault[] = [];
   // Some runs have many faults, others few.
   const meanMs = everyMs * (0.4 + random.fraction() * 2);
-  for (let atMs = BEGIN_MS; ; ) {
+  for (let atMs = BEGIN_MS; ;) {
     atMs += Math.ceil(meanMs * 2 * random.fraction());
     if (atMs > endMs - LAST_FAULT_MS) return planned;
     const kind = kinds[random.below(kinds.length)];

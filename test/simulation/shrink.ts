@@ -22,7 +22,7 @@ export async function shrink(
     return (await run(smaller)).findings.some((finding) => signatureOf(finding) === signatureOf(wanted));
   };
   let small = await shortened(plan, first, fails);
-  for (let size = -1; size !== small.faults.length + small.actions.length; ) {
+  for (let size = -1; size !== small.faults.length + small.actions.length;) {
     size = small.faults.length + small.actions.length;
     small = { ...small, faults: await fewest(small.faults, (faults) => fails({ ...small, faults })) };
     const kept = small;
@@ -63,7 +63,7 @@ async function fewest<Item>(
 ): Promise<readonly Item[]> {
   let kept = items;
   for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let from = 0; from < kept.length; ) {
+    for (let from = 0; from < kept.length;) {
       const without = [...kept.slice(0, from), ...kept.slice(from + size)];
       if (await fails(without)) kept = without;
       else from += size;

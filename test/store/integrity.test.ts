@@ -202,7 +202,7 @@ function conformance(kind: BackendKind): void {
         digest: () => undefined,
       });
       // Without a pending timer, the scrub is reading files, which takes real time.
-      for (let passedMs = 0; passedMs < 1_000_000 && reported.length === 0; ) {
+      for (let passedMs = 0; passedMs < 1_000_000 && reported.length === 0;) {
         if (backend.clock.timers === 0) await delay(1);
         else {
           await backend.clock.advance(1_000);

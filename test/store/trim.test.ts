@@ -1,6 +1,6 @@
 /** Trimmed streams: the remaining records are read, exported, compared and scrubbed as before. */
 import { setTimeout as delay } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import type { StateDamage } from '../../src/store/damage.ts';
 import type { Database } from '../../src/store/database.ts';
@@ -225,7 +225,7 @@ function conformance(kind: BackendKind): void {
         });
         let trimmed = 20;
         // Without a pending timer, the scrub is reading files, which takes real time.
-        for (let passedMs = 0; passedMs < 60_000 && reported.length === 0; ) {
+        for (let passedMs = 0; passedMs < 60_000 && reported.length === 0;) {
           if (backend.clock.timers === 0) {
             await delay(1);
             continue;
@@ -272,7 +272,7 @@ t.test(
   'trim: a stream keeps exactly its untrimmed records under random writes, reopenings and exports',
   async (t) => {
     await fc.assert(
-      fc.asyncProperty(steps, async (plan) => {
+      fc.property(steps, async (plan) => {
         let backend = memoryLevel.make(t);
         let store = await backend.open();
         let [first, last, index] = [1, 0, 0];

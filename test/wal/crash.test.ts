@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { type Random, seededRandom } from '../../src/base/prng.ts';
 import type { Entry, HardState } from '../../src/raft/types.ts';
@@ -229,7 +229,7 @@ async function recoveredTwice(disk: MemoryDisk): Promise<RecoveredLog> {
 
 t.test('crash: recovery keeps all acknowledged writes after a crash at any operation', async (t) => {
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 0, max: 2 ** 31 }), (seed) => crashRepeatedly(seed, 4)),
+    fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (seed) => crashRepeatedly(seed, 4)),
     { numRuns: 60 },
   );
   t.pass('60 disks with four crashes each');

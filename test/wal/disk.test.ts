@@ -175,7 +175,16 @@ t.test('disk: finds an open file that another program has deleted or replaced, a
 });
 
 t.test('disk: space is counted in fragments, and inodes only where their number is fixed', async (t) => {
-  const ext = { type: 0xef53, bsize: 4_096, blocks: 10, bfree: 3, bavail: 2, files: 100, ffree: 0 };
+  const ext = {
+    type: 0xef53,
+    bsize: 4_096,
+    frsize: 4_096,
+    blocks: 10,
+    bfree: 3,
+    bavail: 2,
+    files: 100,
+    ffree: 0,
+  };
   const space = { freeBytes: 8_192, totalBytes: 40_960 };
   t.strictSame(spaceOf(ext), { ...space, inodes: { free: 0, total: 100 } });
   t.strictSame(spaceOf({ ...ext, type: 0x65735546, bsize: 1_048_576, frsize: 4_096 }), space, 'FUSE');

@@ -261,9 +261,9 @@ class Crowd {
   ): Promise<void> {
     const { host, httpPort: port } = cluster.node(id);
     const publicKey = await readFile(join(cluster.root, 'keys', keyFiles.publicKey), 'utf8');
-    const { path, flags } = findProgram('bench-crowd');
+    const path = findProgram('bench-crowd');
     for (let from = 0, to = samplePeople; from < people.length; from = to, to += peoplePerProcess) {
-      const child = fork(path, { execArgv: [...flags, ...collectorFlags] });
+      const child = fork(path, { execArgv: [...collectorFlags] });
       this.#children.push(child);
       const share = people.slice(from, to);
       await askClients(child, { kind: 'connect', node: { host, port }, publicKey, people: share, browsers });

@@ -58,8 +58,7 @@ export async function measureFlood(cluster: RealCluster, plan: FloodPlan) {
   const probes = new Probes();
   const node = { host, port };
   const readers: LightReader[] = [];
-  const { path, flags } = findProgram('bench-flood');
-  const child = fork(path, { execArgv: [...flags] });
+  const child = fork(findProgram('bench-flood'), { execArgv: [] });
   const closeReaders = keepAcknowledging(readers, plan.members);
   try {
     const sessions = people.filter((_, at) => at % groupMembers !== 0).map(({ session }) => session);

@@ -64,9 +64,7 @@ export class LoadGenerator {
 
   constructor(target: BenchTarget) {
     this.#target = target;
-    this.#child = new LoadChild(
-      target.loadCommand ?? [process.execPath, ...loadProgram.flags, loadProgram.path],
-    );
+    this.#child = new LoadChild(target.loadCommand ?? [process.execPath, loadProgram]);
   }
 
   async open({ firstWarmUpMs }: BenchPlan): Promise<void> {

@@ -2,7 +2,7 @@
  * Makes screenshots smaller. Browsers filter the rows of a PNG as for photographs; pages, which are flat and repetitive, compress a fifth
  * better without filters. Supports what browsers write: 8 bits per channel, not interlaced.
  */
-import { deflateSync, inflateSync } from 'node:zlib';
+import { crc32, deflateSync, inflateSync } from 'node:zlib';
 
 const signatureBytes = 8;
 /** Length, name and checksum around the content of a chunk. */
@@ -34,7 +34,7 @@ export function repack(png: Buffer): Buffer {
 
 function chunksOf(png: Buffer): readonly Chunk[] {
   const chunks: Chunk[] = [];
-  for (let at = signatureBytes; at < png.length; ) {
+  for (let at = signatureBytes; at < png.length;) {
     const length = png.readUInt32BE(at);
     const name = png.toString('latin1', at + 4, at + 8);
     chunks.push({ name, content: png.subarray(at + 8, at + 8 + length) });
@@ -89,14 +89,4 @@ function chunk(name: string, content: Buffer): Buffer {
   named.copy(framed, 4);
   framed.writeUInt32BE(crc32(named), frameBytes - 4 + content.length);
   return framed;
-}
-
-/** CRC-32 of zip and PNG (ISO 3309), bit by bit, because `zlib.crc32` requires Node 20.15. */
-function crc32(bytes: Uint8Array): number {
-  let crc = 0xffff_ffff;
-  for (const byte of bytes) {
-    crc ^= byte;
-    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0xedb8_8320 : crc >>> 1;
-  }
-  return ~crc >>> 0;
 }

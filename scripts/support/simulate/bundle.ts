@@ -23,7 +23,7 @@ export async function bundle(entry: string, hasSmallBounds: boolean): Promise<st
     packages: 'external',
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     sourcemap: 'inline',
     logLevel: 'error',
     plugins: hasSmallBounds ? [variableBounds] : [],

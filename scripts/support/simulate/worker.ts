@@ -29,7 +29,7 @@ async function work(job: Job): Promise<void> {
     if (job.untilFailure && report.findings.length > 0) break;
   }
   tell({ kind: 'done' });
-  process.disconnect();
+  process.disconnect?.();
 }
 
 process.once('message', (job: Job) => void work(job));

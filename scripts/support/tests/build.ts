@@ -34,7 +34,7 @@ export async function buildTests(checkout: string, files: Readonly<Record<string
     splitting: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     sourcemap: true,
     sourcesContent: false,
     logLevel: 'warning',

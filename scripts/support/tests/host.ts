@@ -31,7 +31,7 @@ for (const program of process.argv.splice(2)) {
     setCurrentTest(t);
     await import(pathToFileURL(program).href);
   });
-  // `beforeExit` comes again only after a turn of the event loop, and from Node.js 22 on an import needs none.
+  // `beforeExit` comes again only after a turn of the event loop, and an import needs none.
   await nextTurn();
   // A file that leaves a socket or timer open hangs here, and fails.
   if (root.passing()) await once(process, 'beforeExit');

@@ -201,8 +201,7 @@ export type RejectionCode =
   | 'BAD_PICTURE';
 
 export type Result =
-  | { readonly ok: true; readonly receipt: Receipt }
-  | { readonly ok: false; readonly code: RejectionCode };
+  { readonly ok: true; readonly receipt: Receipt } | { readonly ok: false; readonly code: RejectionCode };
 
 export type ChatEvent =
   | {

@@ -28,7 +28,7 @@ export function writeTar(files: readonly ArchivedFile[], modifiedMs: number): Ui
 export function readTar(archive: Uint8Array): ArchivedFile[] {
   const bytes = Buffer.from(archive.buffer, archive.byteOffset, archive.length);
   const files: ArchivedFile[] = [];
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const header = bytes.subarray(at, at + blockBytes);
     if (header.length < blockBytes) throw invalid('it is cut off');
     // An empty block ends the archive.

@@ -24,11 +24,7 @@ export function findPrograms(): Programs {
     return { runtime, node: [command, 'node'], admin: [command] };
   }
   // The command of a checkout would build changed sources, which a service cannot write.
-  const path = (name: 'node' | 'admin'): readonly string[] => {
-    const program = findProgram(name);
-    return [...program.flags, program.path];
-  };
-  return { runtime, node: path('node'), admin: path('admin') };
+  return { runtime, node: [findProgram('node')], admin: [findProgram('admin')] };
 }
 
 /** An update of Node.js keeps the link, but not always the directory that it leads to. */

@@ -1,5 +1,5 @@
 /** Must be the first import of every program, and import nothing: other modules fail on older versions. */
-const oldest = 20;
+const oldest = 26;
 
 if (Number.parseInt(process.versions.node, 10) < oldest) {
   console.error(

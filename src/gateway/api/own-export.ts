@@ -71,7 +71,7 @@ async function* messagesOf(
   conversation: string,
 ): AsyncGenerator<readonly MessageEntry[], void, void> {
   const address = conversation === 'lobby' ? '#lobby' : conversation;
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const asked = { op: 'history', with: address, after, limit: limits.historyMessages } as const;
     const pages = await service.historyPages(context, asked);
     if ('kind' in pages) throw received(pages);

@@ -1,6 +1,7 @@
 /**
- * A chunked HTTP body can have a piece for each byte. Node.js reads up to 2 MiB from a socket at once, and makes a buffer and an event of
- * every piece. So small pieces are joined, and bodies with many of them continue one at a time, with one read in a turn of the event loop.
+ * A chunked HTTP body can have a piece for each byte. Node.js reads up to 2 MiB from a socket at once, and 26.10 makes a buffer and an event
+ * of every piece. So small pieces are joined, and bodies with many of them continue one at a time, with one read in a turn of the event loop.
+ * In 26.15, the server's parser itself joins the pieces of a read.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { KIB } from '../../base/limits.ts';

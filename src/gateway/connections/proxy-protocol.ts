@@ -102,7 +102,7 @@ export class ProxyHeaders {
       accept(client);
     };
     const parse = (): void => {
-      // Without a size, Node.js 26 returns only the first of the buffered chunks.
+      // Without a size, `read` returns only the first of the buffered chunks.
       const chunk: unknown = socket.read(socket.readableLength);
       if (!Buffer.isBuffer(chunk)) return;
       received = Buffer.concat([received, chunk]);

@@ -40,14 +40,16 @@ export class PageCookies {
   /** `isSecurePage`: the page was loaded over TLS, possibly through a proxy. Browsers do not send a `Secure` cookie over plain HTTP. */
   set(value: string, isSecurePage: boolean): string[] {
     const options = { ...attributes(this.#isSecure || isSecurePage), maxAge: limits.sessionIdleMs / 1_000 };
-    return this.#names().map((name) => stringifySetCookie(name, value, options));
+    return this.#names().map((name) => stringifySetCookie({ name, value, ...options }));
   }
 
   /** `value` of the session's cookie: the common cookie may meanwhile belong to another cluster. */
   clear(header: string | undefined, value: string | null): string[] {
     const isCommonOurs = this.#own === null || parseCookie(header ?? '')[this.#common] === value;
     const names = isCommonOurs ? this.#names() : this.#names().filter((name) => name !== this.#common);
-    return names.map((name) => stringifySetCookie(name, '', { ...attributes(this.#isSecure), maxAge: 0 }));
+    return names.map((name) =>
+      stringifySetCookie({ name, value: '', ...attributes(this.#isSecure), maxAge: 0 }),
+    );
   }
 
   #names(): string[] {

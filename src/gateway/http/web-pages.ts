@@ -28,7 +28,7 @@ export interface Pages {
 
 const builtRoot = packageFile('dist/web');
 const notBuilt =
-  'The pages for browsers are not built on this node. Run `npm install` (or `node --import tsx scripts/build.ts`) in its checkout, then reload.\n';
+  'The pages for browsers are not built on this node. Run `npm install` (or `node scripts/build.ts`) in its checkout, then reload.\n';
 /** For preflight requests of pages that another member served. */
 const apiPath = '/api/v1/*';
 const preflightSeconds = 600;
@@ -74,10 +74,7 @@ export function addPages(app: FastifyInstance, options: PagesOptions): Pages {
     preCompressed: true,
     immutable: true,
     maxAge: '365d',
-    setHeaders: (response) => {
-      response.setHeader('x-content-type-options', 'nosniff');
-      response.setHeader('vary', 'accept-encoding');
-    },
+    setHeaders: (reply) => void reply.header('x-content-type-options', 'nosniff'),
   });
   admitPages(app, options);
   return pages;

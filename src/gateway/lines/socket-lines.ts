@@ -53,7 +53,7 @@ export class SocketLines implements LineTransport {
 
   read(reader: LineReader): void {
     this.#socket.once('close', () => reader.closed());
-    this.#socket.on('data', (chunk) => {
+    this.#socket.on('data', (chunk: Buffer) => {
       if (this.#socket.writableEnded) return;
       let from = 0;
       do {

@@ -63,7 +63,7 @@ export class UpgradeDetector {
     let timeout = clock.after(timeouts.silentMs, () => socket.destroy());
     let received = Buffer.alloc(0);
     const inspect = (): void => {
-      // Without a size, Node.js 26 returns only the first of the buffered chunks.
+      // Without a size, `read` returns only the first of the buffered chunks.
       const chunk = socket.read(socket.readableLength);
       if (!Buffer.isBuffer(chunk)) return;
       const isFirst = received.length === 0;

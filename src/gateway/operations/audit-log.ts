@@ -91,8 +91,7 @@ export class AuditLog {
 }
 
 type Outcome =
-  | { readonly kind: 'done' | 'unknown' }
-  | { readonly kind: 'rejection'; readonly code: ErrorCode };
+  { readonly kind: 'done' | 'unknown' } | { readonly kind: 'rejection'; readonly code: ErrorCode };
 
 /** Runs a single action with its record. Throws `CodedError` when it cannot be recorded. */
 export async function recorded<Result extends Outcome>(

@@ -1,5 +1,5 @@
 /** Disk latency and volume for Prometheus. The log and the state store report to it before the gateway exists. */
-import { Counter, Histogram } from 'prom-client';
+import { Counter, Histogram } from '@prometheus-io/client';
 
 /** In seconds: from a fast NVMe disk to delays that cause elections. */
 const buckets = [0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];

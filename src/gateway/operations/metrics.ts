@@ -1,7 +1,7 @@
 /** Metrics for Prometheus. Values are read from their owners at each scrape. */
 import { basename } from 'node:path';
-import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
-import { Counter, Gauge, Registry } from 'prom-client';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import type { Cursors } from '../../delivery/cursors.ts';
 import type { Hub } from '../../delivery/hub.ts';
 import type { FilesStatus } from '../../files/files.ts';
@@ -62,7 +62,7 @@ function earliestByFile(expiries: readonly Expiry[], msOf: (expiry: Expiry) => n
 
 export class Metrics {
   readonly #registry = new Registry();
-  readonly #loopDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: sampleMs });
+  readonly #loopDelay = monitorEventLoopDelay({ resolution: sampleMs });
 
   constructor(sources: MetricsSources) {
     this.#addEngine(sources.status);

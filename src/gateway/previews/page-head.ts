@@ -1,7 +1,7 @@
 /** Reads what a page says about itself: Open Graph, Twitter cards, or its title and description. */
 import { Parser } from 'htmlparser2';
 import { shortLine } from '../../base/shorten.ts';
-import { decodeWindows1252 } from '../../base/western-text.ts';
+import { westernEncoding } from '../../base/western-text.ts';
 import { charsetOf } from '../http/request-text.ts';
 
 /** Empty where the page says nothing. */
@@ -63,12 +63,9 @@ function decodePage(bytes: Buffer, contentType: string): string {
     charsetOf(contentType) ??
     /<meta[^<>]+charset\s*=\s*["']?([\w-]+)/i.exec(bytes.toString('latin1', 0, 4_096))?.[1];
   try {
-    const decoder = new TextDecoder(declared, { fatal: declared === undefined });
-    return decoder.encoding === 'windows-1252'
-      ? decodeWindows1252(bytes)
-      : decoder.decode(bytes, { stream: true });
+    return new TextDecoder(declared, { fatal: declared === undefined }).decode(bytes, { stream: true });
   } catch {
     // Undeclared and not UTF-8, or an unknown name.
-    return declared === undefined ? decodeWindows1252(bytes) : bytes.toString();
+    return declared === undefined ? new TextDecoder(westernEncoding).decode(bytes) : bytes.toString();
   }
 }

@@ -80,7 +80,7 @@ export class AmendmentService {
     const entries: AmendedEntry[] = [];
     let bytes = 0;
     const first = view.retentionOf(conversation)?.firstRevision ?? 1;
-    for (let from = Math.max(first, after + 1); from <= last; ) {
+    for (let from = Math.max(first, after + 1); from <= last;) {
       const range = { from, to: last, limit: pageRecords };
       const records = await store.readStream(amendmentStream(conversation), range);
       if (records.length === 0) break;

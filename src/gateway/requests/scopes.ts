@@ -10,14 +10,7 @@ import { type Rejection, rejection } from './replies.ts';
 
 /** Routes that are not one request of the service. */
 export type GuardedRoute =
-  | 'events'
-  | 'upload'
-  | 'download'
-  | 'derive-session'
-  | 'end-session'
-  | 'mark-read'
-  | 'invite'
-  | 'administer';
+  'events' | 'upload' | 'download' | 'derive-session' | 'end-session' | 'mark-read' | 'invite' | 'administer';
 
 const routeScopes: { readonly [Name in GuardedRoute]: RequiredScope } = {
   'derive-session': 'login',

@@ -62,7 +62,7 @@ export class PackedLog {
     this.#checkRange(lo, hi);
     const entries: Entry[] = [];
     let bytes = 0;
-    for (let index = lo; index < hi; ) {
+    for (let index = lo; index < hi;) {
       const { first, term, type, slab, offsets } = this.#runOf(index);
       const start = offsets[index - first] ?? 0;
       const copy = slab.slice(start, offsets[Math.min(hi - first, offsets.length - 1)]);

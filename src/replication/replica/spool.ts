@@ -93,7 +93,7 @@ export class Spool {
       await this.#cleared;
       await this.#disk.makeDirectory(SPOOL_DIRECTORY);
       // A snapshot may replace the log meanwhile.
-      for (let next = lo; next < hi && next >= log.firstIndex() && isWanted(); ) {
+      for (let next = lo; next < hi && next >= log.firstIndex() && isWanted();) {
         next = await this.#appendSome(log, next, hi);
       }
     } catch (error) {

@@ -6,8 +6,7 @@ import { Marked, type Token, type Tokens } from 'marked';
 import { codeOf, parseText, type TextPart, webAddress } from './message-text.ts';
 
 export type Inline =
-  | TextPart
-  | { readonly kind: 'strong' | 'emphasis' | 'struck'; readonly parts: readonly Inline[] };
+  TextPart | { readonly kind: 'strong' | 'emphasis' | 'struck'; readonly parts: readonly Inline[] };
 
 export interface ListItem {
   /** Null: no task. */

@@ -9,8 +9,7 @@ const readMs = 5_000;
 export type JsonObject = Readonly<Record<string, unknown>>;
 
 export type Answer =
-  | { readonly kind: 'fine'; readonly body: JsonObject }
-  | Exclude<LoginResult, { readonly kind: 'logged-in' }>;
+  { readonly kind: 'fine'; readonly body: JsonObject } | Exclude<LoginResult, { readonly kind: 'logged-in' }>;
 
 export interface ApiRequest {
   /** Without it: the address of the page. */

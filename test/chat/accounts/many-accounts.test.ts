@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { Accounts, decodedAccounts } from '../../../src/chat/accounts/accounts.ts';
 import { isName } from '../../../src/chat/names/names.ts';
@@ -75,7 +75,7 @@ t.test('a name is confusable exactly if another looks like it and one of the two
   const disguised = (name: string) =>
     skeletonOf(name).replace('m', '\u043c').replace('w', '\u0461').replace('l', '\u04cf');
   const answers = new Set<boolean>();
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.uniqueArray(anyName, { selector: (name) => name.toLowerCase(), size: 'medium' }),
       (all) => {

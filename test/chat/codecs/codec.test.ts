@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { type ByteReader, ByteWriter, exceedsBytes, readAll } from '../../../src/chat/codecs/bytes.ts';
 import { fingerprintTexts } from '../../../src/chat/codecs/fingerprint.ts';
@@ -114,7 +114,7 @@ const proposal: fc.Arbitrary<Proposal> = fc.record({
 });
 
 t.test('codec: every proposal survives encoding and decoding', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(proposal, (value) => {
       t.ok(isDeepStrictEqual(decodeProposal(encodeProposal(value)), structuredClone(value)));
     }),
@@ -123,7 +123,7 @@ t.test('codec: every proposal survives encoding and decoding', async (t) => {
 });
 
 t.test('codec: encoding a proposal does not overwrite the bytes of earlier ones', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(proposal, { maxLength: 200 }), (values) => {
       const encoded = values.map(encodeProposal);
       return values.every((value, at) => {
@@ -138,7 +138,7 @@ t.test('codec: encoding a proposal does not overwrite the bytes of earlier ones'
 t.test(
   'codec: decoding never throws on altered bytes and rejects truncated or extended proposals',
   async () => {
-    fc.assert(
+    await fc.assert(
       fc.property(proposal, fc.nat(), fc.integer({ min: 0, max: 255 }), (value, where, byte) => {
         const bytes = encodeProposal(value).slice();
         const flipped = bytes.slice();
@@ -167,7 +167,7 @@ t.test('codec: lone surrogates are encoded and counted as U+FFFD', async (t) => 
     encodeProposal({ numbering: null, actor: null, command: { kind: 'delete-account', name: 'a\ud800b' } }),
   ) ?? { command: null };
   t.match(command, { name: 'a\ufffdb' });
-  fc.assert(
+  await fc.assert(
     fc.property(anyText(), fc.constantFrom('', '\ud83d', '\udcac'), (text, half) => {
       const whole = `${text}${half}${text}`;
       const bytes = new TextEncoder().encode(whole).length;
@@ -192,7 +192,7 @@ t.test('codec: `begin` discards the bytes of an unfinished write', async (t) => 
 t.test(
   'message: survives encoding and decoding; damage is reported with conversation and sequence',
   async (t) => {
-    fc.assert(
+    await fc.assert(
       fc.property(text, integer, integer, (body, index, sentMs) => {
         const message: Message = {
           conversation: 'd:1:2',
@@ -249,7 +249,7 @@ t.test('fingerprint: differs for different commands and ignores secrets', async 
 t.test('glob: agrees with a recursive reference implementation', async () => {
   const letters = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 8 });
   const pattern = fc.string({ unit: fc.constantFrom('a', 'b', '*', '?'), maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(letters, pattern, (name, glob) => matchesGlob(name, glob) === matchesReference(name, glob)),
     { numRuns: 3_000 },
   );

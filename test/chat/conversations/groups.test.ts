@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../../src/base/limits.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
@@ -339,7 +339,7 @@ t.test(
   async () => {
     const step = fc.record({ who: fc.integer({ min: 0, max: 4 }), joins: fc.boolean(), reloads: fc.nat(9) });
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
         const world = new World();
         const accounts = ['aa', 'bb', 'cc', 'dd', 'ee'].map((name) => world.register(name));
         const keeper = world.register('keeper');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { limits } from '../../../src/base/limits.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
@@ -155,7 +155,7 @@ t.test(
 t.test('property: a membership tracks acknowledged messages exactly like a plain set', async () => {
   const last = 12;
   const step = fc.record({ upTo: fc.boolean(), sequence: fc.integer({ min: 0, max: last + 2 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const membership = new Membership({
         account: 1,

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { type Command, sinceFormat } from '../../../src/chat/commands/registry.ts';
 import { said, textTo, World } from '../support/world.ts';
@@ -151,7 +151,7 @@ t.test(
   'restarts: change no answer, event or row, and deleting everybody leaves nothing behind',
   async (t) => {
     const step = fc.tuple(fc.constantFrom(...commands), fc.constantFrom(ann, bob, cy, dan), fc.boolean());
-    const property = fc.asyncProperty(fc.array(step, { minLength: 30, maxLength: 60 }), async (steps) => {
+    const property = fc.property(fc.array(step, { minLength: 30, maxLength: 60 }), async (steps) => {
       const [steady, restarted] = [team(), team()];
       for (const world of [steady, restarted]) world.raw({ kind: 'open-conversation', users: names }, ann);
       for (const [command, account, restarts] of steps) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import type { Command } from '../../../src/chat/commands/registry.ts';
 import type { Result } from '../../../src/chat/vocabulary/types.ts';
@@ -273,7 +273,7 @@ const step = fc.record({
 });
 
 t.test('property: each request takes effect once, whatever is retried and in whatever order', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 80 }), (steps) => {
       const world = new World();
       world.register('zoe');

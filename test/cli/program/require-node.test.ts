@@ -8,7 +8,7 @@ const checkout = fileURLToPath(new URL('../../..', import.meta.url));
 const read = (file: string): string => readFileSync(`${checkout}${file}`, 'utf8');
 
 t.test('programs: each one checks the version of Node.js before any other import', async (t) => {
-  const ofScripts = [...read('package.json').matchAll(/node --import tsx (\S+\.ts)/g)];
+  const ofScripts = [...read('package.json').matchAll(/node (\S+\.ts)/g)];
   t.ok(ofScripts.length > 5, 'the programs in package.json were found');
   const { 'require-node': _check, hasher, 'search-index': index, 'bench-load': load, ...direct } = programs;
   t.ok(hasher && index && load, 'programs that others start');
@@ -17,15 +17,15 @@ t.test('programs: each one checks the version of Node.js before any other import
   }
 });
 
-t.test('programs: refuse Node.js 18 with a one-line error', async (t) => {
+t.test('programs: refuse Node.js 24 with a one-line error', async (t) => {
   const old =
-    'Object.defineProperty(process, "versions", { value: { ...process.versions, node: "18.20.8" } })';
-  const flags = ['--import', 'tsx', '--import', `data:text/javascript,${encodeURIComponent(old)}`];
+    'Object.defineProperty(process, "versions", { value: { ...process.versions, node: "24.16.0" } })';
+  const flags = ['--import', `data:text/javascript,${encodeURIComponent(old)}`];
   const { status, stdout, stderr } = spawnSync(process.execPath, [...flags, 'scripts/cluster.ts'], {
     cwd: checkout,
     encoding: 'utf8',
   });
-  t.match(stderr, /^Conclave needs Node\.js 20 or later; .* is 18\.20\.8\. .*\n$/);
+  t.match(stderr, /^Conclave needs Node\.js 26 or later; .* is 24\.16\.0\. .*\n$/);
   t.equal(stdout, '');
   t.equal(status, 78);
 });

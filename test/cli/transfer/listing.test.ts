@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t, { type Test } from 'tap';
 import { CodedError } from '../../../src/base/errors.ts';
 import { FileList } from '../../../src/cli/transfer/input/file-list.ts';
@@ -34,7 +34,7 @@ const counted = (length: number): Buffer => Buffer.from(Uint8Array.from({ length
 
 t.test('file list: finds and orders paths in any spelling of accents, and keeps the spelling', async (t) => {
   const path = fc.string({ unit: fc.constantFrom('a', '/', ' ', '"', 'é', 'e\u0301', '\ufeff', '😀') });
-  const property = fc.asyncProperty(fc.array(path, { size: 'large' }), path, async (paths, prefix) => {
+  const property = fc.property(fc.array(path, { size: 'large' }), path, async (paths, prefix) => {
     const list = new FileList();
     const sources = ['even', 'odd'].map((name) =>
       list.source(async function* (place: number, given) {

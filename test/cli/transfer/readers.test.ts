@@ -1,6 +1,6 @@
 /** What the export of each system becomes. */
 import { EJSON, serialize } from 'bson';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { CodedError } from '../../../src/base/errors.ts';
 import { TimeReader } from '../../../src/cli/transfer/input/times.ts';
@@ -299,7 +299,7 @@ t.test('readers: a damaged export is imported, or refused before anything is wri
     '\n',
     `"${'x'.repeat(9_000)}"`,
   );
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.constantFrom(...all),
     fc.nat(),
     value,

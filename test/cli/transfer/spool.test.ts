@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import type { Message } from '../../../src/cli/transfer/model.ts';
 import { Report } from '../../../src/cli/transfer/report.ts';
@@ -33,7 +33,7 @@ t.test('disk sorter: sorts stably, whatever the sizes of texts and runs', async 
       );
     },
   );
-  t.doesNotThrow(() => fc.assert(property, { seed: 19, numRuns: 20, examples: [[[], 1]] }));
+  await t.resolves(fc.assert(property, { seed: 19, numRuns: 20, examples: [[[], 1]] }));
 });
 
 t.test(
@@ -90,5 +90,5 @@ t.test('spool: of messages with one id, the latest edit takes the place of the f
       database.close();
     }
   });
-  t.doesNotThrow(() => fc.assert(property, { seed: 19, numRuns: 100 }));
+  await t.resolves(fc.assert(property, { seed: 19, numRuns: 100 }));
 });

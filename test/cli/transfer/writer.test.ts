@@ -1,5 +1,5 @@
 /** Imports into a cluster that is in use: existing names, newer exports, interruptions, and people who write meanwhile. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { systemClock } from '../../../src/base/system-clock.ts';
 import type { Command } from '../../../src/chat/commands/registry.ts';
@@ -202,7 +202,7 @@ t.test(
       fc.constantFrom('none', 'none', 'none', 'lost', 'unanswered', 'late', 'arrival', 'writer'),
       { maxLength: 80, size: 'max' },
     );
-    const property = fc.asyncProperty(faults, async (given) => {
+    const property = fc.property(faults, async (given) => {
       const world = worldWithGeneral('boss');
       const [script, late]: [string[], Command[]] = [[...given], []];
       const target = targetOf(world, {
@@ -321,7 +321,7 @@ t.test('names: the rule gives a valid name for every text', async (t) => {
   const pool = new NamePool([]);
   const fits = (text: string): boolean =>
     isGroupName(fitGroupName(text)) && [1, 2].every(() => isName(pool.take(fitUserName(text, 'ascii'))));
-  t.doesNotThrow(() =>
+  await t.resolves(
     fc.assert(fc.property(fc.oneof(fc.string({ size: 'medium' }), fc.string({ unit: 'grapheme' })), fits), {
       seed: 17,
       numRuns: 1_000,

@@ -1,5 +1,5 @@
 /** Random steps of the clock, the log and a reader. Each test adds its own steps that send messages. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { names, type World } from './outbox-world.ts';
 
 export type WorldStep =

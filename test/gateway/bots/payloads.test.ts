@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { CodedError } from '../../../src/base/errors.ts';
 import { limits } from '../../../src/base/limits.ts';
@@ -138,7 +138,7 @@ t.test('events: what strangers write stays text', async (t) => {
     'ann opened issue #1 \\[x\\](y) `@all`',
   );
   const marks = fc.string({ unit: fc.constantFrom(...'a*_~`[]()\\!#>'), minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(marks, (text) => plainText(title(text)) === text),
     seeded,
   );
@@ -159,7 +159,7 @@ t.test('payloads: any value in any field gives a text or a refusal', async (t) =
       }
     },
   );
-  t.doesNotThrow(() => fc.assert(property, seeded));
+  await t.resolves(fc.assert(property, seeded));
 });
 
 t.test('body: every usual encoding gives the same text', async (t) => {

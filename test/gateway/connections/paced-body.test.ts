@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
-import { type AddressInfo, connect, type Socket } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import t, { type Test } from 'tap';
 import { KIB } from '../../../src/base/limits.ts';
@@ -11,12 +11,18 @@ import { paceRequestBodies } from '../../../src/gateway/connections/paced-body.t
 const readBytes = 64 * KIB;
 const singleBytes = Array.from({ length: 100_000 }, (_, at) => String(at % 10));
 
-/** `post` sends the pieces as a body. `accepted`: the server's ends of the connections. */
+/** `post` sends the pieces as a body. `parsed` counts what the parser hands on. */
 async function listen(t: Test, handler: RequestListener) {
   const server = createServer(handler);
   paceRequestBodies(server);
-  const accepted: Socket[] = [];
-  server.on('connection', (socket) => accepted.push(socket));
+  const parsed = { pieces: 0 };
+  server.on('request', (request) => {
+    const { push } = request;
+    request.push = (piece) => {
+      if (piece !== null) parsed.pieces += 1;
+      return push(piece);
+    };
+  });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.teardown(() => server.close().closeAllConnections());
   const post = async (pieces: readonly string[]): Promise<IncomingMessage> => {
@@ -27,13 +33,14 @@ async function listen(t: Test, handler: RequestListener) {
       .write(`POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n${chunks.join('')}`);
     return (await once(server, 'request'))[0];
   };
-  return { post, accepted };
+  return { post, parsed };
 }
 
-/** The most bytes that are read from the sockets in one turn, from now until the requests are complete. */
-async function mostInTurn(sockets: readonly Socket[], requests: readonly IncomingMessage[]): Promise<number> {
-  const total = (): number => sockets.reduce((sum, socket) => sum + socket.bytesRead, 0);
+/** The most that `total` grows in one turn, from now until the requests are complete. */
+async function mostInTurn(total: () => number, requests: readonly IncomingMessage[]): Promise<number> {
   let most = 0;
+  // The parser may be in the middle of a read.
+  await nextTurn();
   while (!requests.every(({ complete }) => complete)) {
     const before = total();
     await nextTurn();
@@ -60,13 +67,16 @@ for (const [title, handler] of Object.entries<RequestListener>({
   read: (request) => request.resume(),
   refused: (_request, response) => response.writeHead(401).end(),
 })) {
-  t.test(`paced body: bodies in single bytes that are ${title} share one read in a turn`, async (t) => {
-    const { post, accepted } = await listen(t, handler);
-    const requests: IncomingMessage[] = [];
-    for (let count = 0; count < 4; count++) requests.push(await post(singleBytes));
-    const most = await mostInTurn(accepted, requests);
-    t.ok(most > 0 && most <= readBytes, `${most} bytes`);
-  });
+  t.test(
+    `paced body: bodies in single bytes that are ${title} share the pieces of one read in a turn`,
+    async (t) => {
+      const { post, parsed } = await listen(t, handler);
+      const requests: IncomingMessage[] = [];
+      for (let count = 0; count < 4; count++) requests.push(await post(singleBytes));
+      const most = await mostInTurn(() => parsed.pieces, requests);
+      t.ok(most > 0 && most <= Math.ceil(readBytes / '1\r\nx\r\n'.length), `${most} pieces`);
+    },
+  );
 }
 
 t.test('paced body: little is read ahead of a handler that waits', async (t) => {

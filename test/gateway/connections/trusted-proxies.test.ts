@@ -112,7 +112,7 @@ t.test('PROXY protocol: the header precedes the TLS handshake', async (t) => {
   /** Sends the header in one piece with the beginning of the handshake. */
   const proxy = createServer((client) => {
     const node = connect(port, '127.0.0.1');
-    client.once('data', (begun) => {
+    client.once('data', (begun: Buffer) => {
       node.write(Buffer.concat([binary, begun]));
       client.pipe(node).pipe(client);
     });

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { WebSocket } from 'ws';
 import { parseConfig } from '../../../src/base/config.ts';
@@ -259,7 +259,7 @@ t.test('irc: every labelled command gets one response, whatever its parameters',
     ';+typing=active',
   );
   const faults: string[] = [];
-  for (const [tag, name, first, words] of fc.sample(
+  for (const [tag, name, first, words] of await fc.sample(
     fc.tuple(tags, command, fc.oneof(target, word), fc.array(word, { maxLength: 3 })),
     { seed: 18, numRuns: 1_500 },
   )) {

@@ -1,7 +1,7 @@
 /** An ordinary WebSocket client can read frames that were encoded once for many connections. */
 import assert from 'node:assert';
 import { createServer, type IncomingMessage } from 'node:http';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { WebSocket, WebSocketServer } from 'ws';
 import { FlushQueue, flushesPerTurn, lightFlushes } from '../../../src/gateway/native/flush-queue.ts';
@@ -13,7 +13,7 @@ import { packNative } from '../../../src/protocol/native-codec.ts';
 
 t.test('frames: repeated parts reuse their encoded frames with the same content', async (t) => {
   const part = fc.constantFrom('{"a":1}', '{"b":"é"}', JSON.stringify('x'.repeat(30_000)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(part, { minLength: 1, maxLength: 4 }), { maxLength: 12 }), (all) => {
       const packer = new FramePacker();
       const packed = all.map((parts) => packer.pack(parts));
@@ -157,5 +157,5 @@ t.test('frames: a report may write to a connection of the same turn', async (t) 
     }));
     assert.deepStrictEqual(found, expected);
   });
-  t.doesNotThrow(() => fc.assert(isWhole, { numRuns: 300 }), 'nothing is lost, reordered or reported twice');
+  await t.resolves(fc.assert(isWhole, { numRuns: 300 }), 'nothing is lost, reordered or reported twice');
 });

@@ -8,7 +8,7 @@ t.test('acknowledgements: each gives the newest messages up to its index, once',
   let open: { index: number; conversation: string; sequence: number }[] = [];
   let [conversation, sequence] = ['g:0', 0];
   const [got, wanted]: [unknown[], unknown[]] = [[], []];
-  for (let index = 0; index < 5_000; ) {
+  for (let index = 0; index < 5_000;) {
     for (let burst = random.below(30); burst > 0; burst--) {
       if (random.below(4) === 0) conversation = `g:${random.below(4)}`;
       index += random.below(8) === 0 ? 2 : 1;

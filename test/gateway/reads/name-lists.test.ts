@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
 import { connect } from '../../../src/client/index.ts';
@@ -65,7 +65,7 @@ t.test('lists: the pages together are what was asked for, and a short answer is 
   const pattern = fc.constantFrom('', 'p1', 'P12', '*7', 'p1?*', '*99?', 'x');
   await t.resolves(
     fc.assert(
-      fc.asyncProperty(pattern, edge, edge, async (pattern, skipped, limit) => {
+      fc.property(pattern, edge, edge, async (pattern, skipped, limit) => {
         const source = pattern.replaceAll('*', '.*').replaceAll('?', '.');
         const matcher = new RegExp(`^${source}${source === pattern ? '' : '$'}`, 'i');
         const expected = many

@@ -131,7 +131,7 @@ export class Cast {
     const client = await this.session(member);
     try {
       const pages: (readonly MessageEntry[])[] = [];
-      for (let before: number | undefined; before !== 1; ) {
+      for (let before: number | undefined; before !== 1;) {
         const limit = { limit: historyPage, ...(before === undefined ? {} : { before }) };
         const reply = must(await client.history(address, limit), `history of ${member.name}`);
         const page = reply.op === 'history' ? reply.messages : [];

@@ -114,7 +114,7 @@ export class FileLoad {
 /** Oldest first. */
 async function findAll(reader: Client): Promise<readonly FileEntry[]> {
   const files: FileEntry[] = [];
-  for (let before: number | null = Number.MAX_SAFE_INTEGER; before !== null; ) {
+  for (let before: number | null = Number.MAX_SAFE_INTEGER; before !== null;) {
     const options: { before: number } = { before };
     const page = await until('the search index is complete', patienceMs, async () => {
       const outcome = await reader.find('attachment', options);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { type Entry, type MessageType, makeMessage } from '../../../src/raft/index.ts';
 import { ByteReader, ByteWriter } from '../../../src/replication/formats/bytes.ts';
@@ -71,7 +71,7 @@ function plain(value: unknown): unknown {
 }
 
 t.test('codec: every message and frame is unchanged after encoding and decoding', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(anyMessage, (message) => {
       const writer = new ByteWriter(1);
       writeMessage(writer, message);
@@ -119,14 +119,14 @@ t.test('codec: truncated, altered and random frames never throw, and invalid one
   const whole = encodeFrame({ kind: 'raft', messages: [makeMessage('MsgVote', 1, 2, 3, { index: 9 })] });
   for (let length = 0; length < whole.length; length++) t.equal(decodeFrame(whole.subarray(0, length)), null);
   t.equal(decodeFrame(Buffer.concat([whole, Buffer.from([0])])), null, 'too long');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (random) => {
       decodeFrame(random);
       decodeFrame(Buffer.concat([Buffer.from([1, random[0] ?? 0]), random]));
     }),
     { numRuns: 2_000 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anyMessage, fc.nat(), fc.nat(255), (message, at, value) => {
       const frame = Buffer.from(encodeFrame({ kind: 'raft', messages: [message] }));
       frame[at % frame.length] = value;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { matchPeople, proposeUserName, withPeople } from '../../../src/web/model/directory.ts';
 
@@ -14,7 +14,7 @@ t.test('directory: proposes a user name for a full name', async (t) => {
   ]);
   const isAllowed = (text: string): boolean =>
     /^([a-z0-9]([a-z0-9._-]{0,30}[a-z0-9])?)?$/.test(proposeUserName(text));
-  t.doesNotThrow(() =>
+  await t.resolves(
     fc.assert(fc.property(fc.string({ maxLength: 80, size: 'max' }), isAllowed), { seed: 16, numRuns: 500 }),
   );
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { type Block, type Inline, parseMarkdown, plainText } from '../../../src/web/model/markdown.ts';
 
@@ -109,7 +109,7 @@ t.test('markdown: whatever people write can be shown', async (t) => {
     '\\',
     '@',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces, { maxLength: 60 }), (parts) => {
       parseMarkdown(parts.join(''), 'ann');
     }),

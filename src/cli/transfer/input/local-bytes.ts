@@ -13,7 +13,7 @@ export async function* localBytes(path: string, start = 0, end = Number.POSITIVE
   const descriptor = openSync(path, 'r');
   try {
     const last = Math.min(end, fstatSync(descriptor).size);
-    for (let at = start; at < last; ) {
+    for (let at = start; at < last;) {
       await nextTurn();
       const piece = Buffer.allocUnsafe(Math.min(pieceBytes, last - at));
       const count = readSync(descriptor, piece, 0, piece.length, at);

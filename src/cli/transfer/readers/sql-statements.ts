@@ -1,6 +1,6 @@
 /** Parses `CREATE TABLE`, `INSERT` and `REPLACE` as a stream, and skips other statements. */
 import { isUtf8 } from 'node:buffer';
-import { decodeWindows1252 } from '../../../base/western-text.ts';
+import { westernEncoding } from '../../../base/western-text.ts';
 import { type SqlToken, SqlTokenizer } from './sql-tokens.ts';
 
 export interface DumpRow {
@@ -74,7 +74,7 @@ export class DumpReader {
     if (next.text !== '(') return yield* restOf(next);
     const columns: string[] = [];
     let depth = 1;
-    for (let isFirst = true; depth > 0; ) {
+    for (let isFirst = true; depth > 0;) {
       token = yield;
       if (isFirst && (token.kind === 'name' || (token.kind === 'word' && !noColumn.test(token.text)))) {
         columns.push(token.text);
@@ -148,7 +148,7 @@ function* tableName(first: SqlToken): Parser<readonly [name: string, next: SqlTo
 function* items(): Parser<readonly SqlToken[][]> {
   const values: SqlToken[][] = [];
   let value: SqlToken[] = [];
-  for (let depth = 1; depth > 0; ) {
+  for (let depth = 1; depth > 0;) {
     const token = yield;
     depth = isMark(token, ';') ? 0 : depth + depthOf(token);
     if (depth === 0 || (depth === 1 && isMark(token, ','))) {
@@ -177,11 +177,11 @@ function readValue(tokens: readonly SqlToken[]): string | null {
 
 function fromHex(digits: string): string {
   const bytes = Buffer.from(digits, 'hex');
-  return isUtf8(bytes) ? bytes.toString() : decodeWindows1252(bytes);
+  return isUtf8(bytes) ? bytes.toString() : new TextDecoder(westernEncoding).decode(bytes);
 }
 
 function* restOf(first: SqlToken): Parser<void> {
-  for (let token = first; !isMark(token, ';'); ) token = yield;
+  for (let token = first; !isMark(token, ';');) token = yield;
 }
 
 /** Skips triggers and procedures between two `DELIMITER`. */

@@ -141,7 +141,7 @@ class Run {
 
   #fill(buffer: Buffer): Buffer {
     const wanted = Math.min(buffer.length, this.#end - this.#start);
-    for (let filled = 0; filled < wanted; ) {
+    for (let filled = 0; filled < wanted;) {
       const count = readSync(this.#descriptor, buffer, filled, wanted - filled, this.#start + filled);
       assert(count > 0, 'the temporary file is whole');
       filled += count;

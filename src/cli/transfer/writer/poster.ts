@@ -48,7 +48,7 @@ export class Poster {
     const { target } = this.#job;
     let parts = this.#batch;
     [this.#batch, this.#chars] = [[], 0];
-    for (let [failures, conflicts] = [0, 0]; ; ) {
+    for (let [failures, conflicts] = [0, 0]; ;) {
       const posts = await this.#plan(parts);
       const answers = posts.length === 0 ? [] : await target.send(posts.map(({ record }) => ({ ...record })));
       const stop = answers.findIndex(({ kind }) => kind !== 'done');

@@ -44,11 +44,11 @@ export class AttemptCookies {
     const untilMs = this.#options.clock.wallMs() + attemptMs;
     const value = this.#sealer.seal({ ...attempt, untilMs });
     const options = { ...attributes(attempt.origin), maxAge: attemptMs / 1_000 };
-    return stringifySetCookie(nameFor(attempt.origin), value, options);
+    return stringifySetCookie({ name: nameFor(attempt.origin), value, ...options });
   }
 
   clear({ origin }: Attempt): string {
-    return stringifySetCookie(nameFor(origin), '', { ...attributes(origin), maxAge: 0 });
+    return stringifySetCookie({ name: nameFor(origin), value: '', ...attributes(origin), maxAge: 0 });
   }
 
   /** Null if there is none, or if it has expired or was not made by this cluster. */

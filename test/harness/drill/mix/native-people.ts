@@ -75,7 +75,7 @@ export async function readConversation(
     const login = await client.login(account, password);
     if (login.kind !== 'receipt') throw new Error(`logging in ${account} again: ${login.text}`);
     const pages: (readonly MessageEntry[])[] = [];
-    for (let before: number | undefined; before !== 1; ) {
+    for (let before: number | undefined; before !== 1;) {
       const reply = await client.history(address, {
         limit: historyPage,
         ...(before === undefined ? {} : { before }),

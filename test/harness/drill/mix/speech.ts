@@ -3,9 +3,7 @@ import type { LineClient } from '../../line-client.ts';
 import { type SendOutcome, type Token, tokenIn } from './journal.ts';
 
 export type Target =
-  | { readonly kind: 'user'; readonly name: string }
-  | { readonly kind: 'group' }
-  | { readonly kind: 'lobby' };
+  { readonly kind: 'user'; readonly name: string } | { readonly kind: 'group' } | { readonly kind: 'lobby' };
 
 export const groupName = 'mixall';
 
