@@ -54,7 +54,7 @@ async function* comparisonsOf({ app, directMessages }: PageUser): AsyncGenerator
   const progressIn = (list: readonly (Conversation | ConversationEntry)[]) =>
     list
       .filter(({ kind, name }) => kind === 'direct' && name !== deletedAccountName)
-      .map(({ name, others }) => [name, others?.read])
+      .map(({ name, others }) => [name, others?.read ?? 0])
       .sort();
   yield ['the progress of direct conversations', progressIn(known), progressIn(conversations)];
   yield* compareDirectory(app);

@@ -1,6 +1,7 @@
 /** A person at the chat page. */
 import type { Random } from '../../src/base/prng.ts';
 import { selectOpen } from '../../src/web/model/app-state.ts';
+import { isStored } from '../../src/web/model/conversations.ts';
 import type { Destination } from '../../src/web/model/outbox.ts';
 import type { App } from '../../src/web/session/app.ts';
 import { hexOf } from './actor.ts';
@@ -92,7 +93,11 @@ export class PageUser {
           op: 'open-conversation',
           users: PAGE_USERS.filter((name) => name !== this.name).join(' '),
         }),
-      prefer: () => chat.organizer.choose(conversation, { section: `section ${which}` }),
+      // The page has no menu for a conversation that is not stored yet.
+      prefer: () =>
+        open !== null &&
+        isStored(open) &&
+        chat.organizer.choose(conversation, { section: `section ${which}` }),
       follow: () => chat.threads.mark({ conversation, sequence: thread }, { follow: which % 2 === 0 }),
       status: () => client.request({ op: 'set-status', text: `status ${which}` }),
       visitor: () => this.#visitor.comeOrGo(user, which % 2 === 0 ? `Vic ${which}` : null),

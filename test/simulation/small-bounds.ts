@@ -136,11 +136,19 @@ export function registerBound(bound: Bound): void {
 
 /** Shrinks about half of the registered bounds and returns them as text. Adding a bound does not change the others of a seed. */
 export function chooseBounds({ seed, bystanders = 0 }: Plan): readonly string[] {
-  return bounds.flatMap(({ name, range: [least, most], usual, set }) => {
+  const draw = ({ name, range: [least, most], usual }: Bound): number => {
     const random = seededRandom(combineHashes(seed, hashText(name)) >>> 0);
-    // With a turn for each reader, a crowd would get its messages more slowly than they are written.
-    const isKept = bystanders > 0 && / (sliceReaders|handedPerTurn)$/.test(name);
-    const value = isKept || random.below(2) === 0 ? usual : least + random.below(most - least + 1);
+    return random.below(2) === 0 ? usual : least + random.below(most - least + 1);
+  };
+  const floodsAlone = bounds.some((bound) => bound.name.endsWith(' minAccounts') && draw(bound) === 1);
+  return bounds.flatMap((bound) => {
+    const { name, usual, set } = bound;
+    const isKept =
+      // With a turn for each reader, a crowd would get its messages more slowly than they are written.
+      (bystanders > 0 && / (sliceReaders|handedPerTurn)$/.test(name)) ||
+      // The dead connection of one killed client would get writers refused for a minute after the last fault.
+      (floodsAlone && name.endsWith(' maxOverdue'));
+    const value = isKept ? usual : draw(bound);
     set(value);
     return value === usual ? [] : [`${name} = ${value}`];
   });
