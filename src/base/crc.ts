@@ -1,8 +1,12 @@
-/** CRC-32C (Castagnoli, RFC 3720 appendix B.4), sixteen bytes at a time. Browsers and Node have no built-in function for it. */
+/** CRC-32C (Castagnoli, RFC 3720 appendix B.4), sixteen bytes at a time, or by Node.js for longer inputs. */
+import zlib from 'node:zlib';
+
 const POLYNOMIAL = 0x82f63b78;
 const TABLES = 16;
 /** For fewer bytes, creating a view costs more than it saves. */
 const VIEW_MIN_BYTES = 65;
+/** For fewer bytes, the call of the native function costs more than it saves. */
+const NATIVE_MIN_BYTES = 192;
 
 function makeTables(): Int32Array {
   const tables = new Int32Array(256 * TABLES);
@@ -27,6 +31,8 @@ export const { crc32c, crc32cOfView } = createChecksums();
 /** V8 compiles constants of a closure into the code, without bounds checks. Constants of a module become variables in a bundle. */
 function createChecksums() {
   const table = makeTables();
+  // Node.js 26.10 does not have it yet.
+  const { crc32c: native } = zlib as { readonly crc32c?: (bytes: Uint8Array, seed: number) => number };
   const lookUp = (word: number, offset: number): number =>
     (table[offset + 768 + (word & 255)] as number) ^
     (table[offset + 512 + ((word >>> 8) & 255)] as number) ^
@@ -36,6 +42,8 @@ function createChecksums() {
     (crc >>> 8) ^ (table[(crc ^ byte) & 255] as number);
 
   const crc32cOfView = (view: DataView, seed: number, start: number, end: number): number => {
+    if (native !== undefined && end - start >= NATIVE_MIN_BYTES)
+      return native(new Uint8Array(view.buffer, view.byteOffset + start, end - start), seed >>> 0);
     let crc = ~seed;
     let at = start;
     for (; at + 16 <= end; at += 16) {

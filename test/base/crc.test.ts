@@ -37,7 +37,9 @@ t.test('crc: matches the bitwise reference for any length, start and seed', asyn
 t.test('crc: matches the reference for long inputs that lie within a larger buffer', async (t) => {
   const random = seededRandom(8);
   const bytes = Buffer.from(Array.from({ length: 9_000 }, () => random.below(256))).subarray(5);
-  for (const end of [67, 68, 4_098, 4_099, 4_100, 4_103, 4_118, 8_995]) {
+  for (const end of [67, 68, 194, 195, 4_098, 4_099, 4_100, 4_103, 4_118, 8_995]) {
     t.equal(crc32c(bytes, 0, 3, end), slowCrc(bytes.subarray(3, end)));
+    const signed = crc32c(bytes, 0, 0, 3) | 0;
+    t.equal(crc32c(bytes, signed, 3, end), slowCrc(bytes.subarray(0, end)), 'with a seed as `^` leaves it');
   }
 });
