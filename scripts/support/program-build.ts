@@ -17,7 +17,7 @@ import { nodeBundle, programs } from '../../src/base/package-files.ts';
 import { bytecodeOf } from './bytecode.ts';
 
 /** The packages of package.json, and those that only a checkout has. */
-const external = ['argon2', 'classic-level', 'node-sqlite3-wasm', 'esbuild', 'playwright-core', '@nats-io/*'];
+const external = ['argon2', 'classic-level', 'esbuild', 'playwright-core', '@nats-io/*'];
 /** Programs that run load some of their files late. */
 const keptMs = 3_600_000;
 

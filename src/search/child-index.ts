@@ -21,8 +21,6 @@ const answerTimeoutMs = 30_000;
 const idleMs = 60_000;
 /** Least time between the end of a child process and the start of the next. */
 const respawnMs = 2_000;
-/** Makes glibc return the memory in which V8 has compiled SQLite, about half of the process's memory (mallopt(3)). */
-const env = { MALLOC_MMAP_THRESHOLD_: '16384' };
 
 /** The index in a child process of low priority. The process starts with the first request, ends after a minute without one, and starts again. */
 export class ChildIndex implements SearchIndex {
@@ -112,7 +110,7 @@ export class ChildIndex implements SearchIndex {
   }
 
   #spawn(): ChildProcess {
-    const child = startInBackground({ program: 'search-index', args: [this.#path], env }, this.#logger);
+    const child = startInBackground({ program: 'search-index', args: [this.#path] }, this.#logger);
     if (child === null) {
       this.#notBeforeMs = this.#clock.monotonicMs() + respawnMs;
       throw unavailable();

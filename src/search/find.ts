@@ -1,5 +1,5 @@
 /** Answers a question from the tables of the index, newest partition first. */
-import type { Database } from 'node-sqlite3-wasm';
+import type { SqliteFile } from '../base/sqlite-file.ts';
 import { matchInScopes, matchOf } from './match.ts';
 import { type IdRange, type Partition, partitionsIn } from './partitions.ts';
 import type { Hit, IndexQuestion } from './ports.ts';
@@ -16,7 +16,7 @@ const fewScopes = 8;
 /** The lookups in one partition, for each scope. They take a few times as long as a query with the scopes and without hits. */
 const lookupsPerScope = 8;
 
-export function find(database: Database, question: IndexQuestion, ids: IdRange): readonly Hit[] {
+export function find(database: SqliteFile, question: IndexQuestion, ids: IdRange): readonly Hit[] {
   const { conversation: only, limit, period } = question;
   const { sinceMs = 0, untilMs = unbounded } = period ?? {};
   const match = matchOf(question);
@@ -37,7 +37,7 @@ export function find(database: Database, question: IndexQuestion, ids: IdRange):
  * conversations of the matches instead. Only if that needs too many lookups does FTS5 get the scopes, for the rest of the partition.
  */
 function* readable(
-  database: Database,
+  database: SqliteFile,
   partition: Partition,
   match: string,
   scopes: ReadonlySet<string>,
@@ -56,26 +56,23 @@ function* readable(
 }
 
 export function* matchesIn(
-  database: Database,
+  database: SqliteFile,
   { table, ids }: Partition,
   match: string,
   order: 'asc' | 'desc',
 ): Iterable<Match> {
-  const statement = database.prepare(
+  const rows = database.rows(
     `select message.id as id, conversation.id as conversation, message.sequence as sequence, message.sent as sent
        from ${table} cross join message on message.id = ${table}.rowid
        join conversation on conversation.number = message.conversation
       where ${table} match ? and ${table}.rowid >= ? and ${table}.rowid < ? order by ${table}.rowid ${order}`,
+    [match, ...ids],
   );
-  try {
-    for (const { id, conversation, sequence, sent } of statement.iterate([match, ...ids]))
-      yield {
-        id: Number(id),
-        conversation: String(conversation),
-        sequence: Number(sequence),
-        sentMs: Number(sent),
-      };
-  } finally {
-    statement.finalize();
-  }
+  for (const { id, conversation, sequence, sent } of rows)
+    yield {
+      id: Number(id),
+      conversation: String(conversation),
+      sequence: Number(sequence),
+      sentMs: Number(sent),
+    };
 }

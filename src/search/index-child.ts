@@ -1,12 +1,6 @@
 /** The search process: opens the index at PATH and answers the requests of its parent in order. Usage: `index-child.ts PATH`. */
-import { setFlagsFromString } from 'node:v8';
-import type { IndexFile } from './index-file.ts';
+import { IndexFile } from './index-file.ts';
 import type { IndexAnswer, IndexRequest } from './index-messages.ts';
-
-// By default V8 optimizes SQLite within the first transactions, which takes as much CPU time as indexing 10,000 messages. With this
-// budget, it optimizes only functions that run long. SQLite must be loaded after the flag is set.
-setFlagsFromString('--wasm-tiering-budget=1000000000');
-const indexFiles = await import('./index-file.ts');
 
 const path = process.argv[2] ?? '';
 let index: IndexFile | null = null;
@@ -14,7 +8,7 @@ let index: IndexFile | null = null;
 function answer(request: IndexRequest): IndexAnswer {
   const { id } = request;
   try {
-    index ??= new indexFiles.IndexFile(path);
+    index ??= new IndexFile(path);
     switch (request.kind) {
       case 'progress':
         return { id, kind: 'progress', progressById: index.readProgress(request.after, request.limit) };

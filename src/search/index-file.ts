@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import sqlite, { type Database as SqliteDatabase } from 'node-sqlite3-wasm';
+import { SqliteFile, type SqlValues } from '../base/sqlite-file.ts';
 import { find, matchesIn } from './find.ts';
 import { matchOfConversation } from './match.ts';
 import { Merger } from './merger.ts';
@@ -30,14 +30,14 @@ const schema = `
 /** The index in one SQLite file, with synchronous calls. It holds no texts. A damaged file is replaced by an empty one. */
 export class IndexFile {
   readonly #path: string;
-  #database: SqliteDatabase;
+  #database: SqliteFile;
   readonly #numbers = new Map<string, number>();
   readonly #merger = new Merger();
 
   constructor(path: string) {
     this.#path = path;
     mkdirSync(dirname(path), { recursive: true });
-    // Left by a killed process. No other one can use it, because the data directory is locked.
+    // Left by a killed process of an earlier version.
     rmSync(`${path}.lock`, { recursive: true, force: true });
     this.#database = this.#open();
   }
@@ -114,13 +114,8 @@ export class IndexFile {
     }
   }
 
-  #runForEach(sql: string, rows: readonly (string | number)[][]): void {
-    const statement = this.#database.prepare(sql);
-    try {
-      for (const row of rows) statement.run(row);
-    } finally {
-      statement.finalize();
-    }
+  #runForEach(sql: string, rows: readonly SqlValues[]): void {
+    for (const row of rows) this.#database.run(sql, row);
   }
 
   /** The range of ids that covers the period's days. It may hold other messages too: imported ones have old times and new ids. */
@@ -132,21 +127,23 @@ export class IndexFile {
     return [Number(row?.first ?? 0), Number(row?.last ?? -1) + 1];
   }
 
-  #open(): SqliteDatabase {
+  #open(): SqliteFile {
     try {
       return this.#prepared();
-    } catch {
+    } catch (error) {
+      // The search process of a killed node may still be writing.
+      if (error instanceof Error && /is locked/.test(error.message)) throw error;
       this.#wipe();
       return this.#prepared();
     }
   }
 
-  #prepared(): SqliteDatabase {
-    const database = new sqlite.Database(this.#path);
+  #prepared(): SqliteFile {
+    const database = new SqliteFile(this.#path);
     try {
       // The file then shrinks when messages are removed. This must precede its first page.
       if (statSync(this.#path).size === 0) database.exec('pragma auto_vacuum = full');
-      // A rollback journal would never be played back after a crash: this package reports its own lock as that of another writer.
+      // With an exclusive lock, the write-ahead log needs no shared memory.
       database.exec(
         'pragma locking_mode = exclusive; pragma journal_mode = wal; pragma synchronous = normal',
       );
@@ -170,7 +167,10 @@ export class IndexFile {
     try {
       return action();
     } catch (error) {
-      if (error instanceof Error && /malformed|not a database|corrupt|no such table/i.test(error.message)) {
+      if (
+        error instanceof Error &&
+        /malformed|not a database|corrupt|no such table|too large to be/i.test(error.message)
+      ) {
         this.#database.close();
         this.#numbers.clear();
         this.#wipe();
@@ -181,8 +181,7 @@ export class IndexFile {
   }
 
   #wipe(): void {
-    for (const end of ['', '-journal', '-wal', '.lock'])
-      rmSync(this.#path + end, { recursive: true, force: true });
+    for (const end of ['', '-journal', '-wal']) rmSync(this.#path + end, { recursive: true, force: true });
   }
 
   #number(conversation: string): number {
@@ -228,10 +227,9 @@ export class IndexFile {
   #remove(ids: readonly number[]): void {
     for (const [table, group] of byTable(ids, (id) => id)) {
       const list = JSON.stringify(group);
-      const { changes } = this.#database.run(
-        'delete from message where id in (select value from json_each(?))',
-        [list],
-      );
+      const changes = this.#database.run('delete from message where id in (select value from json_each(?))', [
+        list,
+      ]);
       // Otherwise the table may not exist.
       if (changes > 0)
         this.#database.run(`delete from ${table} where rowid in (select value from json_each(?))`, [list]);

@@ -2,7 +2,7 @@
  * Merges the segments of older partitions, a few pages in each transaction. FTS5 leaves about a dozen in a table, and a search with few hits
  * looks for each word in each segment of each partition (sqlite.org/fts5.html: the 'merge' command, and the table %_idx).
  */
-import type { Database } from 'node-sqlite3-wasm';
+import type { SqliteFile } from '../base/sqlite-file.ts';
 import { partitionOf, partitionsIn } from './partitions.ts';
 import type { SearchDocument } from './ports.ts';
 
@@ -15,7 +15,7 @@ export class Merger {
   #from = 0;
 
   /** Works on one partition that is older than all of the documents, which were just written. */
-  step(database: Database, documents: readonly SearchDocument[]): void {
+  step(database: SqliteFile, documents: readonly SearchDocument[]): void {
     if (documents.length === 0) return;
     const [end] = partitionOf(documents.reduce((lowest, { id }) => Math.min(lowest, id), Infinity)).ids;
     const [partition] = partitionsIn(database, [this.#from, end], 'asc');
@@ -29,11 +29,11 @@ export class Merger {
 }
 
 /** Has more than two segments. So a single edit does not rewrite the partition. */
-function isFragmented(database: Database, table: string): boolean {
+function isFragmented(database: SqliteFile, table: string): boolean {
   const segments = `${table}_idx`;
   const between = database.get(
     `select 1 from ${segments}
       where segid > (select min(segid) from ${segments}) and segid < (select max(segid) from ${segments}) limit 1`,
   );
-  return between !== null;
+  return between !== undefined;
 }

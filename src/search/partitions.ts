@@ -2,7 +2,7 @@
  * The words are indexed in several FTS5 tables, each for a range of ids. For a prefix, FTS5 merges all entries of a table before it returns
  * the first, so with one table a search would read the whole history.
  */
-import type { Database } from 'node-sqlite3-wasm';
+import type { SqliteFile } from '../base/sqlite-file.ts';
 
 /** Half-open. */
 export type IdRange = readonly [first: number, end: number];
@@ -24,14 +24,14 @@ export function partitionOf(id: number): Partition {
 }
 
 /** `words.ts` creates the tokens. SQLite splits them at spaces and removes case and accents. */
-export function createTable(database: Database, table: string): void {
+export function createTable(database: SqliteFile, table: string): void {
   database.exec(`create virtual table if not exists ${table} using fts5(text, scope, content='',
     contentless_delete=1, tokenize="unicode61 remove_diacritics 2 categories 'L* M* N* P* S* C*'")`);
 }
 
 /** The partitions that have messages in the range, each with its part of the range. */
 export function* partitionsIn(
-  database: Database,
+  database: SqliteFile,
   range: IdRange,
   order: 'asc' | 'desc',
 ): Iterable<Partition> {
@@ -40,7 +40,7 @@ export function* partitionsIn(
       first,
       end,
     ]);
-    if (row === null) return;
+    if (row === undefined) return;
     const id = Number(row.id);
     // A damaged page could make this loop endless.
     if (!(id >= first && id < end)) throw new Error('the table of messages is malformed');

@@ -1,10 +1,16 @@
-import fs from 'node:fs';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import t from 'tap';
 import { IndexFile } from '../../src/search/index-file.ts';
 import { document, question, temporaryPath } from './support/index.ts';
 
 const batchMessages = 200;
+const pageBytes = 4_096;
+
+function cuts(first: number, last: number): number[] {
+  const steps = Math.ceil((last - first) / pageBytes);
+  return [...Array.from({ length: steps }, (_, at) => first + at * pageBytes), last];
+}
 
 function write(index: IndexFile, sequence: number): void {
   const documents = Array.from({ length: batchMessages }, (_, at) =>
@@ -30,17 +36,31 @@ t.test('index: after a kill at any write, it has all of a transaction or nothing
   const path = temporaryPath(t);
   const index = new IndexFile(path);
   write(index, batchMessages);
-  const copies: string[] = [];
-  const { writeSync } = fs;
-  const writes = t.capture(fs, 'writeSync', (...values) => {
-    const copy = temporaryPath(t);
-    fs.cpSync(dirname(path), dirname(copy), { recursive: true });
-    copies.push(copy);
-    return Reflect.apply(writeSync, fs, values);
-  });
+  const [older, logBytes] = [readFileSync(path), statSync(`${path}-wal`).size];
   write(index, 2 * batchMessages);
+  const log = readFileSync(`${path}-wal`);
   index.close();
-  writes.restore();
-  t.strictSame([...new Set(copies.map(contentOf))], ['200 200', '400 400']);
+  const newer = readFileSync(path);
+  const afterKill = (file: Buffer, written: Buffer): string => {
+    const copy = temporaryPath(t);
+    mkdirSync(dirname(copy), { recursive: true });
+    writeFileSync(copy, file);
+    writeFileSync(`${copy}-wal`, written);
+    return contentOf(copy);
+  };
+  const inLog = cuts(logBytes, log.length).map((end) => afterKill(older, log.subarray(0, end)));
+  t.strictSame([...new Set(inLog)], ['200 200', '400 400'], 'while it appends to its log');
+  const inFile = cuts(pageBytes, newer.length).map((end) =>
+    afterKill(Buffer.concat([newer.subarray(0, end), older.subarray(end)]), log),
+  );
+  t.strictSame([...new Set(inFile)], ['400 400'], 'while it copies the log to the file');
   t.equal(contentOf(path), '400 400');
+});
+
+t.test('index: only its owner can read the file and its log', async (t) => {
+  const path = temporaryPath(t);
+  const index = new IndexFile(path);
+  write(index, batchMessages);
+  for (const file of [path, `${path}-wal`]) t.equal(statSync(file).mode & 0o777, 0o600);
+  index.close();
 });

@@ -1,7 +1,8 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
-import sqlite from 'node-sqlite3-wasm';
+import earlierSqlite from 'node-sqlite3-wasm';
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
+import { SqliteFile } from '../../src/base/sqlite-file.ts';
 import { IndexFile } from '../../src/search/index-file.ts';
 import { scopesOf } from '../../src/search/scopes.ts';
 import { document, question, temporaryPath } from './support/index.ts';
@@ -210,8 +211,7 @@ t.test('index: replaces a file of another version by an empty index', async (t) 
   const opened = new IndexFile(path);
   opened.write({ ...none, progressById: [['g:1', { first: 1, sequence: 6, revision: 0 }]] });
   opened.close();
-  const database = new sqlite.Database(path);
-  database.exec('pragma locking_mode = exclusive');
+  const database = new SqliteFile(path);
   const version = Number(database.get('pragma user_version')?.user_version);
   database.exec(`pragma user_version = ${version - 1}`);
   database.close();
@@ -305,4 +305,32 @@ t.test('index: its file shrinks when messages are removed, also after a restart'
     return statSync(path).size;
   });
   t.ok(emptied < full / 2, `${emptied} of ${full} bytes`);
+});
+
+t.test('index: a file that another process still has open is kept', async (t) => {
+  const path = temporaryPath(t);
+  const progressById = [['g:1', { first: 1, sequence: 6, revision: 0 }]] as const;
+  const first = new IndexFile(path);
+  first.write({ ...none, progressById });
+  t.throws(() => new IndexFile(path), /is locked/);
+  first.close();
+  const second = new IndexFile(path);
+  t.same(second.readProgress(), progressById);
+  second.close();
+});
+
+t.test('index: the SQLite of earlier versions shares the file', async (t) => {
+  const path = temporaryPath(t);
+  const first = new IndexFile(path);
+  first.write({ ...none, documents: [document(1, 'word', ['g1']), document(2, 'word', ['g1'])] });
+  first.close();
+  const earlier = new earlierSqlite.Database(path);
+  earlier.exec('pragma locking_mode = exclusive; delete from words_0 where rowid = 1');
+  earlier.close();
+  const second = new IndexFile(path);
+  t.same(
+    second.find(question('word', ['g1'])).map(({ id }) => id),
+    [2],
+  );
+  second.close();
 });

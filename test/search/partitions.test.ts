@@ -1,6 +1,6 @@
-import sqlite from 'node-sqlite3-wasm';
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
+import { SqliteFile } from '../../src/base/sqlite-file.ts';
 import { IndexFile } from '../../src/search/index-file.ts';
 import { partitionOf } from '../../src/search/partitions.ts';
 import type { SearchDocument } from '../../src/search/ports.ts';
@@ -103,8 +103,7 @@ t.test('partitions: an older one is merged while newer messages arrive, also aft
   const count = (word: string) => index.find(question(`${word} `, ['g1'], { limit: 1_000 })).length;
   t.same(['old', 'edited', 'new'].map(count), [619, 81, 101]);
   index.close();
-  const database = new sqlite.Database(path);
-  database.exec('pragma locking_mode = exclusive');
+  const database = new SqliteFile(path);
   const { table } = partitionOf(0);
   t.same(database.get(`select count(distinct segid) <= 2 as isMerged from ${table}_idx`), { isMerged: 1 });
   database.exec(`insert into ${table}(${table}) values ('integrity-check')`);
@@ -117,8 +116,7 @@ t.test('partitions: an index that lacks a table is replaced', async (t) => {
   const progressById = [['g:1', { first: 1, sequence: 1, revision: 0 }]] as const;
   first.write({ ...none, documents: [document(1, 'word', ['g1'])], progressById });
   first.close();
-  const database = new sqlite.Database(path);
-  database.exec('pragma locking_mode = exclusive');
+  const database = new SqliteFile(path);
   database.exec(`drop table ${partitionOf(1).table}`);
   database.close();
   const index = new IndexFile(path);

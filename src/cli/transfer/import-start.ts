@@ -34,8 +34,8 @@ export const importFlags: readonly Flag[] = [
   { name: 'mysql-dump', help: 'import: the file is an SQL dump, if that is not detected' },
 ];
 
-/** An import often runs beside a node. V8's optimizer for SQLite's WebAssembly and its spare heap would take 70 MB more, to save a fifth of the time. */
-const smallMemoryFlags = ['--liftoff-only', '--semi-space-growth-factor=1', '--heap-growing-percent=30'];
+/** An import often runs beside a node. V8's spare heap would save some time, but take tens of megabytes more. */
+const smallMemoryFlags = ['--semi-space-growth-factor=1', '--heap-growing-percent=30'];
 
 export async function startImport(args: Arguments, operands: readonly string[]): Promise<number> {
   for (const flag of smallMemoryFlags) setFlagsFromString(flag);

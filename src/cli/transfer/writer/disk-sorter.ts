@@ -1,6 +1,6 @@
 /**
- * An external merge sort, which writes and reads each text once. SQLite's WebAssembly build sorts only in memory, and an index that exceeds
- * its cache costs a page read and a page write for each row.
+ * An external merge sort, which writes and reads each text once. An index of SQLite that exceeds its cache
+ * costs a page read and a page write for each row.
  */
 import { appendFileSync, closeSync, openSync, readSync } from 'node:fs';
 import { assert } from '../../../base/assert.ts';

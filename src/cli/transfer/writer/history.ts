@@ -85,7 +85,7 @@ export class History {
     this.#database = database;
     this.#target = target;
     this.#precision = precision;
-    database.define(schema);
+    database.exec(schema);
   }
 
   /** Reads what the conversations have gained since the last call. `destinations` must have no duplicates. */

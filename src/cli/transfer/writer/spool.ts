@@ -43,7 +43,7 @@ export class Spool implements Sink {
     this.#sorter = sorter;
     this.#report = report;
     this.#progress = progress;
-    database.define(schema);
+    database.exec(schema);
   }
 
   /** Number of messages. */
