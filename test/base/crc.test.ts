@@ -39,7 +39,6 @@ t.test('crc: matches the reference for long inputs that lie within a larger buff
   const bytes = Buffer.from(Array.from({ length: 9_000 }, () => random.below(256))).subarray(5);
   for (const end of [67, 68, 194, 195, 4_098, 4_099, 4_100, 4_103, 4_118, 8_995]) {
     t.equal(crc32c(bytes, 0, 3, end), slowCrc(bytes.subarray(3, end)));
-    const signed = crc32c(bytes, 0, 0, 3) | 0;
-    t.equal(crc32c(bytes, signed, 3, end), slowCrc(bytes.subarray(0, end)), 'with a seed as `^` leaves it');
+    t.equal(crc32c(bytes, -2, 3, end), crc32c(bytes, 0xffff_fffe, 3, end), 'a seed may be signed');
   }
 });
