@@ -177,8 +177,7 @@ class NodeRunner {
 class Cluster {
   readonly #options: ClusterOptions;
   readonly #nodes: readonly NodeRunner[];
-  readonly #finished: Promise<number>;
-  #finish: (code: number) => void = () => undefined;
+  readonly #finished = Promise.withResolvers<number>();
   #code: number | null = null;
   /** Exit code of the last excluded node, used if no other node is left. */
   #excludedCode = 0;
@@ -187,9 +186,6 @@ class Cluster {
   constructor(options: ClusterOptions) {
     this.#options = options;
     this.#nodes = options.config.nodes.map(({ id }) => new NodeRunner(id, options, this));
-    this.#finished = new Promise((resolve) => {
-      this.#finish = resolve;
-    });
   }
 
   get isStopping(): boolean {
@@ -199,7 +195,7 @@ class Cluster {
   /** Resolves with the exit code when no node runs any more. */
   run(): Promise<number> {
     for (const node of this.#nodes) node.start();
-    return this.#finished;
+    return this.#finished.promise;
   }
 
   /** Stops all nodes; kills them on the second call, or after `stopMs`. */
@@ -227,7 +223,7 @@ class Cluster {
 
   nodeEnded(): void {
     const isOver = this.#code === null ? !this.#nodes.some((node) => node.isAlive) : !this.#anyRuns();
-    if (isOver) this.#finish(this.#code ?? this.#excludedCode);
+    if (isOver) this.#finished.resolve(this.#code ?? this.#excludedCode);
   }
 
   #anyRuns(): boolean {

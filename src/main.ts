@@ -164,10 +164,7 @@ async function createNode(options: NodeOptions): Promise<Node> {
   const machine = new ChatMachine();
   const directory = { root, disk, clock, defer: setImmediate, machine, onLogWrite, onBatch };
   const { identity, log, store, discarded, isLoaded } = await openDataDirectory({ ...owner, ...directory });
-  let onRemoved: (error: CodedError) => void = () => undefined;
-  const removed = new Promise<CodedError>((resolve) => {
-    onRemoved = resolve;
-  });
+  const { promise: removed, resolve: onRemoved } = Promise.withResolvers<CodedError>();
   const transport = createTcpTransport({
     cluster: config.cluster,
     node: self.id,

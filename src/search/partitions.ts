@@ -56,12 +56,5 @@ export function byTable<T>(
   items: readonly T[],
   idOf: (item: T) => number,
 ): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const { table } = partitionOf(idOf(item));
-    const group = groups.get(table);
-    if (group === undefined) groups.set(table, [item]);
-    else group.push(item);
-  }
-  return groups;
+  return Map.groupBy(items, (item) => partitionOf(idOf(item)).table);
 }

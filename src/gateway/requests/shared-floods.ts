@@ -30,7 +30,7 @@ export class SharedFloods {
     { readonly flooded: readonly ConversationId[]; readonly expiry: Timer }
   >();
   /** The conversations that are flooded on any node. */
-  readonly #ends = new Map<ConversationId, End>();
+  readonly #ends = new Map<ConversationId, PromiseWithResolvers<void>>();
   #nextNote: Timer | null = null;
 
   constructor(options: SharedFloodsOptions) {
@@ -77,24 +77,12 @@ export class SharedFloods {
 
   #updateEnds(): void {
     const all = new Set([...this.#nodes.values()].flatMap(({ flooded }) => flooded));
-    for (const conversation of all) if (!this.#ends.has(conversation)) this.#ends.set(conversation, newEnd());
+    for (const conversation of all)
+      this.#ends.getOrInsertComputed(conversation, () => Promise.withResolvers());
     for (const [conversation, { resolve }] of this.#ends) {
       if (all.has(conversation)) continue;
       this.#ends.delete(conversation);
       resolve();
     }
   }
-}
-
-interface End {
-  readonly promise: Promise<void>;
-  readonly resolve: () => void;
-}
-
-function newEnd(): End {
-  let resolve = (): void => undefined;
-  const promise = new Promise<void>((settle) => {
-    resolve = settle;
-  });
-  return { promise, resolve };
 }

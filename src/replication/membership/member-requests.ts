@@ -53,10 +53,7 @@ export class MemberRequests {
     const pending = this.#pending.get(tag);
     if (pending !== undefined) return pending.outcome;
     if (this.#pending.size >= MAX_PENDING) return Promise.resolve(busy);
-    let resolve: (outcome: ChangeOutcome) => void = () => undefined;
-    const outcome = new Promise<ChangeOutcome>((settle) => {
-      resolve = settle;
-    });
+    const { promise: outcome, resolve } = Promise.withResolvers<ChangeOutcome>();
     const deadlineMs = this.#options.clock.monotonicMs() + limits.operationMs;
     const unsent = { retryAtMs: 0, mayBeAppended: false, lastAsked: null, unanswered: new Map() };
     const request = { tag, wish, deadlineMs, outcome, resolve, ...unsent };

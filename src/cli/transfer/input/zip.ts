@@ -80,8 +80,7 @@ function uncheckedContent(archive: string, [start, packedBytes, bytes, method]: 
 }
 
 async function* inflatedAtOnce(packed: Bytes, bytes: number): Bytes {
-  const pieces: Uint8Array[] = [];
-  for await (const piece of packed) pieces.push(piece);
+  const pieces = await Array.fromAsync(packed);
   // Some programs call an empty file compressed, and write nothing for it.
   if (pieces.length === 0) return;
   let content: Buffer;
