@@ -28,7 +28,7 @@ const ownProcess = /^(base\/v8-settings|gateway\/connections\/tls-writes|store\/
 const online = /^(package|ops)\//;
 const offlineEnv = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 /**
- * Optimizing later, inlining less and collecting garbage less often save CPU time in short processes.
+ * Inlining less and collecting garbage less often save CPU time in short processes.
  * Programs that tests start get none of these flags.
  */
 const flags = [
