@@ -58,6 +58,8 @@ export class Watchers {
   #lastSent: ReadonlyMap<AccountId, string> = new Map();
   /** `#lastSent` as notices, shared by all who ask for it. */
   #completeList: readonly SharedNotice[] | null = null;
+  /** `#lastSent` lacks an online account. Presence can be ahead of the log, and applying the account causes no further change. */
+  #hasUnnamed = false;
   #gathering: Timer | null = null;
   /** Time of the last typing notice, by account and conversation, oldest first. */
   readonly #typing = new Map<string, number>();
@@ -77,6 +79,7 @@ export class Watchers {
     const own = this.#byAccount.get(watcher.account) ?? new Set();
     this.#byAccount.set(watcher.account, own.add(watcher));
     this.sendAll(watcher);
+    if (this.#hasUnnamed) this.#changed();
     return () => {
       own.delete(watcher);
       if (own.size === 0 && this.#byAccount.get(watcher.account) === own)
@@ -122,11 +125,20 @@ export class Watchers {
     this.#gathering = this.#options.clock.after(Math.max(gatherMs, this.#byAccount.size), () => {
       this.#gathering = null;
       this.#sendChanges();
+      if (this.#hasUnnamed) this.#changed();
     });
   }
 
   #refresh(): void {
-    this.#lastSent = this.#online();
+    const online = new Map<AccountId, string>();
+    this.#hasUnnamed = false;
+    for (const { account } of this.#options.presence.online()) {
+      // A deleted account may still have a connection.
+      const name = this.#options.view.accountById(account)?.name;
+      if (name === undefined) this.#hasUnnamed = true;
+      else online.set(account, name);
+    }
+    this.#lastSent = online;
     this.#completeList = null;
   }
 
@@ -183,16 +195,6 @@ export class Watchers {
           ? []
           : this.#selection.ofGroup(conversation, () => true);
     }
-  }
-
-  #online(): ReadonlyMap<AccountId, string> {
-    const online = new Map<AccountId, string>();
-    for (const { account } of this.#options.presence.online()) {
-      // A deleted account may still have a connection.
-      const name = this.#options.view.accountById(account)?.name;
-      if (name !== undefined) online.set(account, name);
-    }
-    return online;
   }
 }
 

@@ -76,6 +76,29 @@ t.test(
   },
 );
 
+for (const begins of ['before', 'after']) {
+  t.test(
+    `watchers: one that begins ${begins} a new account is online learns of it once the node has applied it`,
+    async (t) => {
+      const { world, clock, one, two, ann } = pair();
+      const watcher = listener(ann);
+      if (begins === 'before') one.watchers.watch(watcher);
+      const ahead = new World();
+      const command = { kind: 'register', name: 'dan', passwordHash: 'x' } as const;
+      ahead.append(null, command);
+      ahead.engine.applyAll();
+      two.presence.connect(ahead.engine.machine.accountByName('dan')?.id ?? 0);
+      await clock.advance(1_000);
+      if (begins === 'after') one.watchers.watch(watcher);
+      t.same(watcher.heard.splice(0), ['all ']);
+      world.append(null, command);
+      world.engine.applyAll();
+      await clock.advance(300);
+      t.same(watcher.heard, ['+dan']);
+    },
+  );
+}
+
 t.test('watchers: a deleted account goes offline, even if its name is registered again', async (t) => {
   const { world, clock, one, two, ann, bob } = pair();
   const left = two.presence.connect(bob);
