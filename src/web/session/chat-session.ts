@@ -78,13 +78,16 @@ export class ChatSession {
       () => this.client.pending,
       (failover) => store.set({ failover }),
     );
-    const client = new PageClient({
-      ...ports,
-      ...(session === null ? {} : { session: { id: session.id, secret: session.secret } }),
-      name: `conclave web${skipOption}`,
-      keepsOrder: true,
-      onStatus: (status) => this.#statusChanged(status),
-    });
+    const client = new PageClient(
+      {
+        ...ports,
+        ...(session === null ? {} : { session: { id: session.id, secret: session.secret } }),
+        name: `conclave web${skipOption}`,
+        keepsOrder: true,
+        onStatus: (status) => this.#statusChanged(status),
+      },
+      () => this.#loads.readFailed(),
+    );
     this.client = client;
     this.sender = new Sender({ client, store, ports, onUnknown: () => this.#failover.addUnknownOutcome() });
     const reader = new Reader({

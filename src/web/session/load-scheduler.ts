@@ -1,11 +1,11 @@
 /** Decides when the page loads its lists (conversations, groups, threads, people): on every connection, and when they may be out of date. */
 
 import type { Timer } from '../../base/clock.ts';
+import type { Client } from '../../client/client.ts';
 import { maxPostponements, timings } from '../../client/timings.ts';
-import type { PageClient } from './page-client.ts';
 import type { SessionPorts } from './ports.ts';
 
-/** After a load in which a read failed, and after missed events. */
+/** After a failed read, and after missed events. */
 const retryMs = 10_000;
 /** A node that knows no leader for this long may be cut off. If it then catches up by a snapshot, it skips events. */
 const cutOffMs = 2_000;
@@ -16,7 +16,7 @@ const cutOffMs = 2_000;
 const firstPerConnectionMs = { pause: 4, spread: 20 };
 
 export interface LoadSchedulerOptions extends Pick<SessionPorts, 'clock' | 'random'> {
-  readonly client: Pick<PageClient, 'crowd' | 'failedReads' | 'isCongested'>;
+  readonly client: Pick<Client, 'crowd' | 'isCongested'>;
   /** Whether the page is usable without the load. */
   readonly mayWait: () => boolean;
   readonly load: () => Promise<void>;
@@ -27,8 +27,8 @@ export class LoadScheduler {
   #timer: Timer | null = null;
   /** The planned load is delayed for a crowd. */
   #isSpread = false;
-  /** `failedReads` at the beginning of the latest load. */
-  #knownFailures = 0;
+  /** A read has failed since the latest load began. */
+  #hasFailures = false;
   #leaderLostMs: number | null = null;
   #isStopped = false;
 
@@ -56,6 +56,11 @@ export class LoadScheduler {
     this.#plan(retryMs);
   }
 
+  readFailed(): void {
+    this.#hasFailures = true;
+    if (!this.#isStopped) this.#plan(retryMs);
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
@@ -63,10 +68,6 @@ export class LoadScheduler {
 
   get #crowd(): number {
     return this.#options.mayWait() ? this.#options.client.crowd : 0;
-  }
-
-  get #hasFailures(): boolean {
-    return this.#options.client.failedReads > this.#knownFailures;
   }
 
   #plan(leastMs: number, crowd = this.#crowd, postponements = 0): void {
@@ -94,8 +95,7 @@ export class LoadScheduler {
     this.#timer?.cancel();
     this.#timer = null;
     this.#isSpread = false;
-    this.#knownFailures = this.#options.client.failedReads;
+    this.#hasFailures = false;
     await this.#options.load();
-    if (this.#hasFailures && !this.#isStopped) this.#plan(retryMs);
   }
 }

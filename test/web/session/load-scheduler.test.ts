@@ -6,12 +6,12 @@ import { VirtualClock } from '../../harness/virtual-clock.ts';
 
 function openPage({ crowd = 0, mayWait = true, failingLoads = 0, seed = 1 }) {
   const clock = new VirtualClock();
-  const client = { crowd, failedReads: 0, isCongested: async () => false };
+  const client = { crowd, isCongested: async () => false };
   let loads = 0;
   const load = async () => {
-    if (loads++ < failingLoads) client.failedReads++;
+    if (loads++ < failingLoads) await Promise.resolve().then(() => scheduler.readFailed());
   };
-  const scheduler = new LoadScheduler({
+  const scheduler: LoadScheduler = new LoadScheduler({
     client,
     clock,
     random: seededRandom(seed),
@@ -49,13 +49,22 @@ t.test('loads: every page waits as long as a gradual stop of the announced crowd
 });
 
 t.test('loads: a new leader causes one after a read has failed', async (t) => {
-  const { client, scheduler, loadsAfter } = openPage({});
+  const { scheduler, loadsAfter } = openPage({});
   scheduler.setLeader(1);
   t.equal(await loadsAfter(60_000), 1);
-  client.failedReads++;
+  scheduler.readFailed();
   scheduler.setLeader(1);
   scheduler.setLeader(1);
   t.equal(await loadsAfter(0), 2);
+});
+
+t.test('loads: reads that fail between loads cause one, also without a new leader', async (t) => {
+  const { scheduler, loadsAfter } = openPage({});
+  t.equal(await loadsAfter(60_000), 1);
+  scheduler.readFailed();
+  scheduler.readFailed();
+  t.equal(await loadsAfter(9_000), 1);
+  t.equal(await loadsAfter(600_000), 2);
 });
 
 t.test('loads: one that fails is repeated until it succeeds or the page closes', async (t) => {
