@@ -69,7 +69,7 @@ export class EventStream implements Sink, EventWriter {
       }),
       ended: () => this.close('SESSION_ENDED'),
     });
-    this.#watch = new NativeWatch(this, ports.delivery.watchers);
+    this.#watch = new NativeWatch(this, ports.delivery);
     if (watches) this.#watch.set(options.account);
   }
 

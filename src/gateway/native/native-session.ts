@@ -311,7 +311,7 @@ export class NativeSession {
   #changed(value: Success): void {
     const { op } = value;
     if (value.op === 'watch' && this.#subscription !== null && !this.#closed) {
-      this.#watch ??= new NativeWatch(this.#writer, this.#dependencies.delivery.watchers);
+      this.#watch ??= new NativeWatch(this.#writer, this.#dependencies.delivery);
       this.#watch.set(value.on ? this.#subscription.account : null, value);
       this.#output.wantsAuthors = value.on && value.contacts === true;
     }

@@ -2,7 +2,9 @@
  * Sends presence and typing events to a connection that asked for them. One that lags misses changes, and gets the complete presence
  * afterwards.
  */
+import type { Clock, Timer } from '../../base/clock.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
+import { missedCheckMs } from '../../delivery/outbox.ts';
 import type {
   PresenceNotice,
   PresenceScope,
@@ -20,14 +22,21 @@ export interface EventWriter {
 export class NativeWatch implements Watcher {
   readonly #writer: EventWriter;
   readonly #watchers: Watchers;
+  readonly #clock: Clock;
   #account: AccountId = 0;
   #end: (() => void) | null = null;
-  #missed = false;
+  /** Runs while changes were missed. */
+  #missedCheck: Timer | null = null;
+  #isCatchingUp = false;
   #scope: PresenceScope = 'everybody';
 
-  constructor(writer: EventWriter, watchers: Watchers) {
+  constructor(
+    writer: EventWriter,
+    { watchers, clock }: { readonly watchers: Watchers; readonly clock: Clock },
+  ) {
     this.#writer = writer;
     this.#watchers = watchers;
+    this.#clock = clock;
   }
 
   get account(): AccountId {
@@ -42,6 +51,8 @@ export class NativeWatch implements Watcher {
   set(account: AccountId | null, { contacts = false, direct = false } = {}): void {
     this.#end?.();
     this.#end = null;
+    this.#missedCheck?.cancel();
+    this.#missedCheck = null;
     if (account === null) return;
     this.#account = account;
     const limited = direct ? 'direct' : 'contacts';
@@ -50,16 +61,26 @@ export class NativeWatch implements Watcher {
   }
 
   presence(notice: PresenceNotice, forms: Partial<Record<string, string>>): void {
-    if (this.#writer.lags) {
-      this.#missed = true;
-    } else if (this.#missed && !notice.complete) {
-      this.#missed = false;
-      this.#watchers.sendAll(this);
-    } else {
-      const { users, complete } = notice;
-      forms.native ??= encode({ ev: 'presence', users, ...(complete ? { complete } : {}) });
-      this.#writer.write(forms.native);
+    if (this.#missedCheck !== null) return;
+    if (this.#writer.lags && !this.#isCatchingUp) {
+      this.#catchUp();
+      return;
     }
+    const { users, complete } = notice;
+    forms.native ??= encode({ ev: 'presence', users, ...(complete ? { complete } : {}) });
+    this.#writer.write(forms.native);
+  }
+
+  /** The list is then written whole: one that fills the connection by itself would otherwise start again and again. */
+  #catchUp(): void {
+    if (this.#writer.lags) {
+      this.#missedCheck = this.#clock.after(missedCheckMs, () => this.#catchUp());
+      return;
+    }
+    this.#missedCheck = null;
+    this.#isCatchingUp = true;
+    this.#watchers.sendAll(this);
+    this.#isCatchingUp = false;
   }
 
   typing({ conversation, user }: TypingNotice, forms: Partial<Record<string, string>>): void {
