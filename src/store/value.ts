@@ -1,5 +1,6 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { crc32c } from '../base/crc.ts';
+import { zlibAtOnce } from '../base/zlib-at-once.ts';
 import { StateDamage } from './damage.ts';
 
 /**
@@ -21,7 +22,7 @@ export function wrapValue(key: string, content: Uint8Array, version = PLAIN): Bu
 
 /** Only for chunks: the checksums of other values are part of the digest, and another version of Node.js may compress differently. */
 export function compressValue(key: string, content: Uint8Array): Buffer {
-  const compressed = brotliCompressSync(content, fastest);
+  const compressed = zlibAtOnce(brotliCompressSync, content, fastest);
   return compressed.length < content.length ? wrapValue(key, compressed, BROTLI) : wrapValue(key, content);
 }
 
@@ -42,7 +43,7 @@ export function unwrapValue(key: string, value: Buffer): Buffer {
 
 function decompress(key: string, content: Buffer): Buffer {
   try {
-    return brotliDecompressSync(content);
+    return zlibAtOnce(brotliDecompressSync, content, {});
   } catch (cause) {
     throw new StateDamage('value', `The value of ${JSON.stringify(key)} cannot be decompressed.`, { cause });
   }

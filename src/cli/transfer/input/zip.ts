@@ -5,6 +5,7 @@ import { posix } from 'node:path';
 import zlib from 'node:zlib';
 import yauzl from 'yauzl';
 import { KIB } from '../../../base/limits.ts';
+import { zlibAtOnce } from '../../../base/zlib-at-once.ts';
 import { piped } from './archives.ts';
 import type { Bytes, ListedFile } from './file-list.ts';
 import { localBytes } from './local-bytes.ts';
@@ -58,14 +59,14 @@ export async function* zipEntries(archive: string, folder: string): AsyncGenerat
   }
 }
 
-/** Rejects if size or checksum differ from the archive's list. Node.js computes checksums from 20.15 on. */
+/** Rejects if size or checksum differ from the archive's list. */
 export async function* unzipped(archive: string, place: ZipPlace): Bytes {
   const [, , bytes, , expected] = place;
   let [count, checksum] = [0, 0];
   for await (const piece of uncheckedContent(archive, place)) {
     count += piece.length;
     if (count > bytes) throw wrongSize();
-    checksum = zlib.crc32?.(piece, checksum) ?? expected;
+    checksum = zlib.crc32(piece, checksum);
     yield piece;
   }
   if (count < bytes) throw wrongSize();
@@ -86,7 +87,10 @@ async function* inflatedAtOnce(packed: Bytes, bytes: number): Bytes {
   let content: Buffer;
   try {
     const chunkSize = Math.max(zlib.constants.Z_MIN_CHUNK, bytes + 1);
-    content = zlib.inflateRawSync(Buffer.concat(pieces), { chunkSize, maxOutputLength: chunkSize });
+    content = zlibAtOnce(zlib.inflateRawSync, Buffer.concat(pieces), {
+      chunkSize,
+      maxOutputLength: chunkSize,
+    });
   } catch (error) {
     throw error instanceof RangeError ? wrongSize() : error;
   }
