@@ -8,6 +8,8 @@ import type { Answer, DriverName, LoadDriver, Measured, OpenDriver, Order } from
 
 /** Maximum of stored latencies per measurement; more would not change the percentiles. */
 const mostSamples = 4_000_000;
+/** Shared by all measurements: allocating it starts a full garbage collection. */
+const samples = new Float64Array(mostSamples);
 
 const drivers: Readonly<Record<DriverName, () => Promise<{ readonly openDriver: OpenDriver }>>> = {
   conclave: () => import('./conclave-driver.ts'),
@@ -50,7 +52,6 @@ async function measure(
   target: LoadDriver,
   order: { readonly inFlight: number; readonly warmUpMs: number; readonly measureMs: number },
 ): Promise<Measured> {
-  const samples = new Float64Array(mostSamples);
   let done = 0;
   let measuring = false;
   let running = true;
