@@ -8,8 +8,8 @@ interface Outcome {
 /**
  * Calls a synchronous function of `node:zlib`, and lets a young collection free its output.
  *
- * Each call leaves a stream behind that only a full collection frees. The stream refers to its first output buffer, which may be part of
- * a shared one of 64 KiB, so frequent calls cause full collections. That field is private; `zlib-at-once.test.ts` checks the effect.
+ * Each call leaves a stream behind that only a full collection frees. The stream keeps its first output buffer, and with it up to 64 KiB of
+ * the buffer pool, so frequent calls cause full collections. `_outBuffer` is private to Node.js; `zlib-at-once.test.ts` checks the effect.
  */
 export function zlibAtOnce<Options extends BrotliOptions | ZlibOptions>(
   convert: (input: Uint8Array, options: Options) => Buffer,

@@ -1,6 +1,7 @@
 import { constants, gunzipSync } from 'node:zlib';
 import { KIB, MIB } from '../../base/limits.ts';
 import { shortLine } from '../../base/shorten.ts';
+import { zlibAtOnce } from '../../base/zlib-at-once.ts';
 import type { Preview } from '../../protocol/operations/outbound.ts';
 import type { OutboundCaller, OutboundContent } from '../http/outbound-caller.ts';
 import type { HookAddressRules } from '../requests/hook-address.ts';
@@ -83,7 +84,7 @@ function imageOf(content: OutboundContent | null): NonNullable<Preview['image']>
 function decompressed({ headers, body }: OutboundContent): Buffer {
   if (headers['content-encoding'] !== 'gzip') return body;
   try {
-    return gunzipSync(body.subarray(0, 64 * KIB), {
+    return zlibAtOnce(gunzipSync, body.subarray(0, 64 * KIB), {
       finishFlush: constants.Z_SYNC_FLUSH,
       maxOutputLength: 2 * pageBytes,
     });
