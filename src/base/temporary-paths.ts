@@ -1,12 +1,12 @@
 /** Removes the unfinished work of a command that is interrupted: it can be large, and can hold private messages. Not for nodes. */
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { errorCodeOf } from './system-error.ts';
 
 /** SIGHUP: the terminal or the SSH connection has closed. */
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const exitInterrupted = 130;
-/** Other threads may still add files. */
-const removeAttempts = 5;
+/** Each file that another thread adds, renames or deletes meanwhile can end an attempt. */
+const removeAttempts = 1_000;
 
 /** Path → text to print after a signal. */
 const paths = new Map<string, string | undefined>();
@@ -34,14 +34,19 @@ function interrupt(): never {
 
 /** Keeps the signal handlers, so that a second signal does not end the removal. */
 function removeAll(): void {
-  for (const path of paths.keys()) remove(path, removeAttempts);
+  for (const path of paths.keys()) remove(path);
 }
 
-function remove(path: string, attempts: number): void {
-  try {
-    rmSync(path, { recursive: true, force: true });
-  } catch (error) {
-    if (attempts > 1) remove(path, attempts - 1);
-    else console.error(`${path} could not be removed: ${errorCodeOf(error)}`);
+function remove(path: string): void {
+  let cause: unknown = 'it keeps changing';
+  for (let attempt = 0; attempt < removeAttempts; attempt++) {
+    try {
+      rmSync(path, { recursive: true, force: true });
+      // If a file vanishes while `rmSync` works, it returns without an error and leaves the rest.
+      if (!existsSync(path)) return;
+    } catch (error) {
+      cause = errorCodeOf(error) ?? error;
+    }
   }
+  console.error(`${path} could not be removed: ${cause}`);
 }
