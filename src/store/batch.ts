@@ -74,7 +74,7 @@ export function makeBatch(
     operations.push({ type: 'del', key: rowKey(key) });
     rows.delete(key);
   }
-  for (const [key, content] of pending.puts) {
+  for (const [key, content] of pending.sortedPuts()) {
     const fullKey = rowKey(key);
     const value = wrapValue(fullKey, content);
     operations.push({ type: 'put', key: fullKey, value });
@@ -90,7 +90,7 @@ export function makeBatch(
     streams.drop(stream);
   }
   for (const chunk of chunks) operations.push(chunk);
-  for (const [stream, { firstSequence, records }] of pending.streams) {
+  for (const [stream, { firstSequence, records }] of pending.sortedStreams()) {
     const startsAt = trims.get(stream)?.startsAt;
     assert(firstSequence === (startsAt ?? streams.headOf(stream).last + 1), 'records continue their stream');
     if (!trims.has(stream)) operations.push({ type: 'put', ...streams.extend(stream, records) });

@@ -25,7 +25,7 @@ export async function encodeChunks(
   const operations: Operation[] = [];
   let isAllowed: boolean | undefined;
   let sliceBytes = 0;
-  for (const [stream, { firstSequence, records }] of pending.streams) {
+  for (const [stream, { firstSequence, records }] of pending.sortedStreams()) {
     for (const { key, content } of records.contents(stream, firstSequence, trims.get(stream)?.skipped)) {
       const isLarge = content.length >= COMPRESSED_MIN_BYTES;
       if (isLarge) isAllowed ??= compression.isAllowed();

@@ -14,6 +14,8 @@ export interface FlushWaiter {
   reject(error: Error): void;
 }
 
+type Entries<Value> = readonly (readonly [key: string, value: Value])[];
+
 /** Estimated cost of a database value and of a record in a chunk, as bytes written. */
 const PER_VALUE_BYTES = 512;
 const PER_RECORD_BYTES = 16;
@@ -42,6 +44,7 @@ export class PendingBatch {
   closed = false;
   /** Estimated cost of the batch in bytes written; at least its memory use. */
   bytes = 0;
+  #sortedStreams: Entries<PendingStream> | null = null;
 
   /** `buffer` must be empty. */
   constructor(mark: AppliedMark, buffer: RecordBuffer) {
@@ -66,6 +69,17 @@ export class PendingBatch {
       this.deletes.add(key);
       this.bytes += key.length + PER_VALUE_BYTES;
     }
+  }
+
+  /** The indexes in memory and `level` insert sorted keys faster. */
+  sortedPuts(): Entries<Uint8Array> {
+    return sortedEntries(this.puts);
+  }
+
+  sortedStreams(): Entries<PendingStream> {
+    assert(this.closed, 'only a closed batch is sorted');
+    this.#sortedStreams ??= sortedEntries(this.streams);
+    return this.#sortedStreams;
   }
 
   #append({ stream, sequence, record }: StreamAppend): void {
@@ -100,4 +114,9 @@ export class PendingBatch {
     this.streams.delete(stream);
     this.bytes += stream.length + PER_VALUE_BYTES;
   }
+}
+
+/** Sorting the keys alone needs no comparison function, and is faster. */
+function sortedEntries<Value>(map: ReadonlyMap<string, Value>): Entries<Value> {
+  return [...map.keys()].sort().map((key) => [key, map.get(key) as Value]);
 }
