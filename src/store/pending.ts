@@ -44,6 +44,7 @@ export class PendingBatch {
   closed = false;
   /** Estimated cost of the batch in bytes written; at least its memory use. */
   bytes = 0;
+  /** Cached, because both the chunks and the heads are written in this order. */
   #sortedStreams: Entries<PendingStream> | null = null;
 
   /** `buffer` must be empty. */
@@ -71,7 +72,6 @@ export class PendingBatch {
     }
   }
 
-  /** The indexes in memory and `level` insert sorted keys faster. */
   sortedPuts(): Entries<Uint8Array> {
     return sortedEntries(this.puts);
   }
@@ -116,7 +116,7 @@ export class PendingBatch {
   }
 }
 
-/** Sorting the keys alone needs no comparison function, and is faster. */
+/** `level` and the indexes in memory insert sorted keys faster. Sorting the keys, not the entries, avoids a comparison function. */
 function sortedEntries<Value>(map: ReadonlyMap<string, Value>): Entries<Value> {
   return [...map.keys()].sort().map((key) => [key, map.get(key) as Value]);
 }
