@@ -100,7 +100,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/replication/replica/snapshot-transfer.ts': { MAX_SENDING: [1, 1] },
   'src/replication/replica/spool-keeper.ts': { MAX_FILES: [2, 64] },
   'src/replication/replica/spool.ts': { FILE_BYTES: [256, 4_096] },
-  'src/replication/requests/group-commit.ts': { BUSY_PROPOSALS: few, FULL_BATCH: few },
+  'src/replication/requests/group-commit.ts': { BUSY_PROPOSALS: few, SMALL_BATCH: few, FULL_BATCH: few },
   'src/replication/requests/proposals.ts': { BATCH_PROPOSALS: few },
   'src/replication/requests/reads.ts': { SLICE_BARRIERS: few },
   'src/replication/requests/send-window.ts': { MIN_BYTES: [1, 256], PROBE_BYTES: [1, 1] },

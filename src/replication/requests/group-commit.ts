@@ -2,15 +2,17 @@ import type { Clock, Timer } from '../../base/clock.ts';
 
 /** With fewer unanswered proposals, none waits for another. */
 const BUSY_PROPOSALS = 8;
-/** A round of writes and frames costs as much as a few dozen messages. Larger batches save little, and overlap less. */
+/** A round of writes and frames costs as much as a few dozen messages, so dividing fewer costs more than it gains. */
+const SMALL_BATCH = 32;
+/** Larger batches save little, and overlap less. */
 const FULL_BATCH = 128;
 const MAX_DELAY_MS = 4;
 /** After a longer pause, the last batch says nothing about the next. */
 const RECENT_MS = 25;
 
 /**
- * Delays a busy node's proposals by up to `MAX_DELAY_MS` to form larger batches. The target size is the peak number in flight since the
- * last batch, because pipelining clients send a new request for each reply.
+ * Delays a busy node's proposals by up to `MAX_DELAY_MS` to form larger batches. It expects the peak number in flight since the last batch,
+ * because pipelining clients send a new request for each reply. Of many it waits for half, so that the others are handled while the disks write.
  *
  * While proposals overlap, batches that are not full are also `gapMs` apart. A single caller that awaits each reply never waits.
  */
@@ -48,7 +50,8 @@ export class GroupCommit {
 
   #delayMs(unsent: number, pauseMs: number): number {
     if (unsent >= FULL_BATCH || this.#expected <= 1) return 0;
-    const expectsMore = this.#expected >= BUSY_PROPOSALS && unsent < this.#expected && pauseMs < RECENT_MS;
+    const target = Math.min(this.#expected, Math.max(SMALL_BATCH, this.#expected / 2));
+    const expectsMore = this.#expected >= BUSY_PROPOSALS && unsent < target && pauseMs < RECENT_MS;
     return Math.max(expectsMore ? MAX_DELAY_MS : 0, Math.floor(this.#gapMs() - pauseMs));
   }
 

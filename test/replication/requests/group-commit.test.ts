@@ -25,13 +25,26 @@ t.test('group commit: a few callers never wait', async (t) => {
 t.test('group commit: many callers share a batch, up to a full one', async (t) => {
   const { group, clock, wakes } = create();
   t.same(
-    [group.isDue(64, 64), group.isDue(16, 16), group.isDue(63, 63), group.isDue(64, 64)],
+    [group.isDue(24, 24), group.isDue(6, 6), group.isDue(23, 23), group.isDue(24, 24)],
     [true, false, false, true],
   );
   t.same([group.isDue(127, 1_000), group.isDue(128, 1_000)], [false, true]);
   await clock.advance(30);
   t.same(wakes, []);
   t.ok(group.isDue(1, 1), 'after a pause');
+});
+
+t.test('group commit: half of many callers are a batch, but not fewer than 32', async (t) => {
+  for (const [callers, size] of [
+    [40, 32],
+    [64, 32],
+    [101, 51],
+    [256, 128],
+  ] as const) {
+    const { group } = create();
+    group.isDue(callers, callers);
+    t.same([group.isDue(size - 1, size - 1), group.isDue(size, size)], [false, true], `${callers} callers`);
+  }
 });
 
 t.test('group commit: callers who do not come back delay one batch by 4 ms', async (t) => {
