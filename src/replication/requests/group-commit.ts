@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 
 /** With fewer unanswered proposals, none waits for another. */
 const BUSY_PROPOSALS = 8;
-/** A round of writes and frames costs as much as a few dozen messages, so dividing fewer costs more than it gains. */
+/** A round of writes and frames costs as much as a few dozen messages, so smaller halves would lower the throughput. */
 const SMALL_BATCH = 32;
 /** Larger batches save little, and overlap less. */
 const FULL_BATCH = 128;
@@ -12,7 +12,8 @@ const RECENT_MS = 25;
 
 /**
  * Delays a busy node's proposals by up to `MAX_DELAY_MS` to form larger batches. It expects the peak number in flight since the last batch,
- * because pipelining clients send a new request for each reply. Of many it waits for half, so that the others are handled while the disks write.
+ * because pipelining clients send a new request for each reply. Above `SMALL_BATCH` it waits for half of that number, so that the node
+ * works on one batch while the disks write the other.
  *
  * While proposals overlap, batches that are not full are also `gapMs` apart. A single caller that awaits each reply never waits.
  */
