@@ -7,6 +7,7 @@ import type { ChangeSet, Row } from '../rows/changes.ts';
 import { type PackedRows, PackedTable } from '../rows/packed-table.ts';
 import type { Account, AccountId, ListedAccount, NamedAccount } from '../vocabulary/types.ts';
 import { AccountNames } from './account-names.ts';
+import { EmailIndex } from './email-index.ts';
 
 /** Size of the cache of decoded accounts: more than the people of a crowded node. A full cache is emptied. */
 export const decodedAccounts = 16_384;
@@ -23,11 +24,11 @@ interface AccountSet {
 /** Names and e-mail addresses of the stored accounts. Collected while their rows are checked, so that a start decodes them once. */
 export class AccountKeys {
   readonly names: ListedAccount[] = [];
-  readonly idsByEmail = new Map<string, AccountId>();
+  readonly emails = new EmailIndex();
 
   add({ id, name, displayName, email }: Account): void {
     this.names.push({ id, name, displayName });
-    if (email !== null) this.idsByEmail.set(foldName(email), id);
+    if (email !== null) this.emails.add(email, id);
   }
 }
 
@@ -35,7 +36,7 @@ export class AccountKeys {
 export class Accounts {
   readonly #rows: PackedTable<Account>;
   #names = new AccountNames();
-  #idsByEmail = new Map<string, AccountId>();
+  #emails = new EmailIndex();
   readonly #decodedById = new Map<AccountId, Account>();
   readonly #decodedByName = new Map<string, Account>();
   /** For imports; null until one needs it, and after a deletion. */
@@ -59,8 +60,9 @@ export class Accounts {
   }
 
   byEmail(email: string): Account | undefined {
-    const id = this.#idsByEmail.get(foldName(email));
-    return id === undefined ? undefined : this.byId(id);
+    const id = this.#emails.candidateFor(email);
+    const account = id === undefined ? undefined : this.byId(id);
+    return foldName(account?.email ?? '') === foldName(email) ? account : undefined;
   }
 
   /** If several accounts have the UUID, the first by name. */
@@ -107,10 +109,10 @@ export class Accounts {
     this.#rows.delete(String(id));
   }
 
-  restore(rows: PackedMap, { names, idsByEmail }: AccountKeys): void {
+  restore(rows: PackedMap, { names, emails }: AccountKeys): void {
     this.#rows.restore(rows);
     this.#names = new AccountNames(names);
-    this.#idsByEmail = idsByEmail;
+    this.#emails = emails;
   }
 
   rows(): Iterable<Row> {
@@ -120,18 +122,18 @@ export class Accounts {
   clear(): void {
     this.#rows.clear();
     this.#names = new AccountNames();
-    this.#idsByEmail.clear();
+    this.#emails = new EmailIndex();
     this.#byUuid = null;
     this.#forgetDecoded();
   }
 
   #put(account: Account): void {
-    if (account.email !== null) this.#idsByEmail.set(foldName(account.email), account.id);
+    if (account.email !== null) this.#emails.add(account.email, account.id);
     this.#rows.put(account);
   }
 
   #forget({ id, name, email }: Account): void {
-    if (email !== null) this.#idsByEmail.delete(foldName(email));
+    if (email !== null) this.#emails.remove(email);
     this.#decodedById.delete(id);
     this.#decodedByName.delete(foldName(name));
   }

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import t from 'tap';
 import { Accounts, decodedAccounts } from '../../../src/chat/accounts/accounts.ts';
+import { EmailIndex } from '../../../src/chat/accounts/email-index.ts';
 import { isName } from '../../../src/chat/names/names.ts';
 import { skeletonOf } from '../../../src/chat/names/skeleton.ts';
 import { ChangeSet } from '../../../src/chat/rows/changes.ts';
@@ -34,6 +35,41 @@ t.test('more accounts than stay decoded are found by id, name and address, also 
   t.same(wrong, []);
   t.same(accounts.byId(1), first);
   t.not(accounts.byId(1), first, 'the decoded accounts are bounded');
+});
+
+/** Two addresses with the same hash. */
+function collidingEmails(): [string, string] {
+  const [index, emailOf] = [new EmailIndex(), (number: number) => `person${number}@example.org`];
+  for (let number = 0; ; number++) {
+    const earlier = index.candidateFor(emailOf(number));
+    if (earlier !== undefined) return [emailOf(earlier), emailOf(number)];
+    index.add(emailOf(number), number);
+  }
+}
+
+t.test('addresses with the same hash are told apart, also after changes and restarts', async (t) => {
+  const emails = collidingEmails();
+  const change = fc.tuple(fc.nat(2), fc.constantFrom(...emails, emails[1].toUpperCase(), null));
+  await fc.assert(
+    fc.asyncProperty(fc.array(fc.option(change), { size: 'medium' }), async (steps) => {
+      const world = new World();
+      const ids = ['ann', 'bob', 'cy'].map((name) => world.register(name));
+      const held = new Map();
+      const holderOf = (email: string) => ids.find((id) => held.get(id) === email.toLowerCase());
+      for (const step of steps) {
+        if (step === null) await world.reload();
+        else {
+          const [id, email] = [ids[step[0]], step[1]];
+          if (email === null || holderOf(email) === undefined) held.set(id, email?.toLowerCase());
+          world.raw({ kind: 'set-profile', email }, id);
+        }
+        if (emails.some((email) => world.machine.accountByEmail(email)?.id !== holderOf(email))) return false;
+      }
+      return true;
+    }),
+    { seed: 1, numRuns: 50 },
+  );
+  t.not(emails[0], emails[1]);
 });
 
 t.test('a frozen list is sorted by name, and later changes do not affect it', async (t) => {
