@@ -1,10 +1,12 @@
 /** Version 4 UUIDs (RFC 9562). Gateways generate them; here they are checked, or derived where one is missing. */
 import { fingerprintTexts } from '../codecs/fingerprint.ts';
 
+export const uuidChars = 36;
+
 const form = /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/;
 
 export function isUuid(text: string): boolean {
-  return text.length === 36 && form.test(text);
+  return text.length === uuidChars && form.test(text);
 }
 
 /** Deterministic UUID for an account that was registered without one. Not secret. */

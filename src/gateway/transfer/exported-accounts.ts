@@ -1,6 +1,8 @@
 /** The accounts of an export: members and bearers by their UUID, deleted accounts and guests by a number in order of appearance. */
 import type { Clock } from '../../base/clock.ts';
+import { NumberTable } from '../../base/number-table.ts';
 import { inSlices } from '../../base/slices.ts';
+import { uuidChars } from '../../chat/names/uuid.ts';
 import type { FrozenAccountDetails } from '../../chat/vocabulary/frozen-state.ts';
 import type { ProfileData } from '../../chat/vocabulary/profile-types.ts';
 import type { Account, AccountId, ReceiptData } from '../../chat/vocabulary/types.ts';
@@ -9,17 +11,16 @@ import { uuidFromName } from '../secrets/identifiers.ts';
 import type { ExportLine } from './file-exporter.ts';
 
 export class ExportedAccounts {
-  /** Those that differ from the default. */
-  readonly profiles: ProfileData[] = [];
   readonly receipts: ReceiptData[] = [];
   /** Sorted by name, with guests. */
   readonly #accounts: Iterable<Account>;
   readonly #former: ReturnType<ChatView['formerAccounts']>;
   readonly #details: FrozenAccountDetails;
-  /** Of the exported accounts, in their order. */
-  readonly #uuids: string[] = [];
+  /** The exported accounts and their UUIDs, in the order of names. Outside the heap, since an export keeps them for minutes. */
+  readonly #ids: NumberTable;
+  readonly #uuids: Buffer;
+  readonly #withProfile: AccountId[] = [];
   readonly #formerUuids = new Map<AccountId, string>();
-  readonly #positions = new Map<AccountId, number>();
   /** Numbers of deleted accounts, from 1. */
   readonly #deleted = new Map<AccountId, number>();
   /** The cluster's oldest account, deleted or not: its UUID is unique to the cluster and constant. */
@@ -30,10 +31,13 @@ export class ExportedAccounts {
     this.#accounts = view.accounts();
     this.#former = view.formerAccounts();
     this.#details = details;
+    const { length } = view.accountNames();
+    this.#ids = new NumberTable(0, length);
+    this.#uuids = Buffer.alloc(length * uuidChars);
   }
 
   get count(): number {
-    return this.#uuids.length;
+    return this.#ids.size;
   }
 
   /** Also decodes and indexes the accounts, which would prolong the first turn: read all lines before using anything else. */
@@ -41,10 +45,10 @@ export class ExportedAccounts {
     const details = this.#details;
     for (const { id, kind, uuid, name, displayName, email, passwordHash, createdMs } of this.#accounts) {
       if (kind === 'guest') continue;
-      this.#positions.set(id, this.#uuids.push(uuid) - 1);
+      this.#uuids.write(uuid, this.#ids.add(id) * uuidChars, 'latin1');
       if (id < this.#oldest.id) this.#oldest = { id, uuid };
       const profile = details.profileOf(id);
-      if (profile !== undefined && !isDefault(profile)) this.profiles.push(profile);
+      if (profile !== undefined && !isDefault(profile)) this.#withProfile.push(id);
       for (const receipt of details.receiptsOf(id)) this.receipts.push(receipt);
       yield {
         kind: 'account',
@@ -73,21 +77,31 @@ export class ExportedAccounts {
 
   /** In the order of names. */
   ids(): Iterable<AccountId> {
-    return this.#positions.keys();
+    return this.#ids.keys();
+  }
+
+  /** Those that differ from the default, in the order of names. */
+  *profiles(): Generator<ProfileData, void, void> {
+    for (const id of this.#withProfile) {
+      const profile = this.#details.profileOf(id);
+      if (profile !== undefined) yield profile;
+    }
   }
 
   has(account: AccountId): boolean {
-    return this.#positions.has(account);
+    return this.#ids.positionOf(account) >= 0;
   }
 
   /** In the order of names; `count` for an account that is not exported. */
   positionOf(account: AccountId): number {
-    return this.#positions.get(account) ?? this.count;
+    const position = this.#ids.positionOf(account);
+    return position < 0 ? this.count : position;
   }
 
   /** Null for an account that is not exported. */
   uuidOf(account: AccountId): string | null {
-    return this.#uuids[this.positionOf(account)] ?? null;
+    const from = this.#ids.positionOf(account) * uuidChars;
+    return from < 0 ? null : this.#uuids.toString('latin1', from, from + uuidChars);
   }
 
   /** Undefined unless the account is deleted and was introduced. */

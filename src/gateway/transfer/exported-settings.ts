@@ -25,8 +25,8 @@ export class ExportedSettings {
   }
 
   async *profileLines(store: Pick<StateStore, 'readStream'>): AsyncGenerator<ExportLine, void, void> {
-    for (const { account, statusText, statusEmoji, quietUntilMs, picture: version } of this.#accounts
-      .profiles) {
+    for (const profile of this.#accounts.profiles()) {
+      const { account, statusText, statusEmoji, quietUntilMs, picture: version } = profile;
       const [found] =
         version === 0 ? [] : await store.readStream(pictureStream(version), { from: 1, to: 1, limit: 1 });
       if (version !== 0 && found === undefined)
