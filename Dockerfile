@@ -13,6 +13,8 @@ RUN install -d -o node -g node -m 0700 /etc/conclave /var/lib/conclave
 ENV NODE_ENV=production
 # On a machine with little memory, V8 would otherwise collect garbage more often.
 ENV NODE_OPTIONS=--max-semi-space-size=16
+# glibc would otherwise keep free memory for each thread.
+ENV MALLOC_ARENA_MAX=1
 ENV PATH=/opt/conclave/bin:/usr/local/bin:/usr/bin:/bin
 ENV CONCLAVE_CONFIG=/etc/conclave/cluster.config.json
 ENV CONCLAVE_DATA=/var/lib/conclave/data

@@ -10,6 +10,7 @@ import type { ClusterConfig } from '../src/base/config.ts';
 import { EXIT_DISK_FAILED } from '../src/base/exit-codes.ts';
 import { silentLogger } from '../src/base/logger.ts';
 import { LossyOutput } from '../src/base/lossy-output.ts';
+import { mallocEnvironment } from '../src/base/malloc-settings.ts';
 import { adminCommand, findProgram, packageFile, programCommand } from '../src/base/package-files.ts';
 import { systemClock } from '../src/base/system-clock.ts';
 import { isPlainText } from '../src/base/transport-config.ts';
@@ -104,7 +105,7 @@ class NodeRunner {
     const child = spawn(process.execPath, [youngGenerationFlag, program, ...flags], {
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-      env: { ...process.env, CONCLAVE_PARENT: 'ipc' },
+      env: { ...mallocEnvironment, ...process.env, CONCLAVE_PARENT: 'ipc' },
     });
     this.#child = child;
     eachLine(child.stdout, (line) => this.#forward(line, process.stdout));

@@ -1,5 +1,6 @@
 /** `npm start` as a process, with a cluster of one node. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import t from 'tap';
 import { programArguments } from '../harness/built-programs.ts';
 import { freePorts } from '../harness/ports.ts';
@@ -68,6 +69,17 @@ t.test('start: prints the next steps, restarts a killed node, and stops cleanly'
   t.match(launcher.output, /\[node 1\] ended \(SIGKILL\); starting it again in 1 s/);
   launcher.child.kill('SIGTERM');
   t.equal(await launcher.ended, 0);
+});
+
+const skip = process.platform !== 'linux' && 'needs /proc of Linux';
+
+t.test('start: the node gets one arena of malloc', { skip }, async (t) => {
+  const launcher = new Launcher();
+  await launcher.waitFor('Ctrl-C stops all');
+  const variables = readFileSync(`/proc/${launcher.nodePid}/environ`, 'utf8').split('\0');
+  t.ok(variables.includes(`MALLOC_ARENA_MAX=${process.env.MALLOC_ARENA_MAX ?? 1}`));
+  launcher.child.kill('SIGTERM');
+  await launcher.ended;
 });
 
 t.test('start: the node stops when its launcher is killed', async () => {

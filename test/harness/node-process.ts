@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { mallocEnvironment } from '../../src/base/malloc-settings.ts';
 import { youngGenerationFlag } from '../../src/base/v8-settings.ts';
 import { checkout, programArguments } from './built-programs.ts';
 
@@ -56,7 +57,7 @@ export class NodeProcess {
     this.#child = spawn(command, [...rest, ...programArguments('node', options.programs), ...flags], {
       cwd: checkout,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-      env: { ...process.env, CONCLAVE_PARENT: 'ipc' },
+      env: { ...mallocEnvironment, ...process.env, CONCLAVE_PARENT: 'ipc' },
     });
     this.#keep(this.#child.stdout, '');
     this.#keep(this.#child.stderr, 'stderr: ');

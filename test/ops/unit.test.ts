@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import t from 'tap';
 import { exitCodeFor } from '../../src/base/exit-codes.ts';
+import { mallocEnvironment } from '../../src/base/malloc-settings.ts';
 import { youngGenerationFlag } from '../../src/base/v8-settings.ts';
 import { findPrograms, unitNames, unitText } from '../../src/cli/install/units.ts';
 
@@ -43,6 +44,13 @@ t.test('unit: it sizes the young generation like the other ways to start a node'
   t.match(unit, `\nEnvironment=NODE_OPTIONS=${youngGenerationFlag}\n`);
   t.match(read('Dockerfile'), `\nENV NODE_OPTIONS=${youngGenerationFlag}\n`);
   t.match(JSON.parse(read('package.json')).scripts.node, `node ${youngGenerationFlag} `);
+});
+
+t.test('unit: it sets up malloc like the other ways to start a node', async (t) => {
+  const setting = `MALLOC_ARENA_MAX=${mallocEnvironment.MALLOC_ARENA_MAX}`;
+  t.match(unit, `\nEnvironment=${setting}\n`);
+  t.match(read('Dockerfile'), `\nENV ${setting}\n`);
+  t.match(JSON.parse(read('package.json')).scripts.node, `${setting} node `);
 });
 
 t.test('unit: `conclave install` names Node.js and the program by absolute paths', async (t) => {
