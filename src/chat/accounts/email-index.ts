@@ -3,13 +3,13 @@ import { fingerprintTexts } from '../codecs/fingerprint.ts';
 import { foldName } from '../names/names.ts';
 import type { AccountId } from '../vocabulary/types.ts';
 
-/** Accounts by e-mail address, ignoring case. Of most addresses it keeps only a hash, which takes a fifth of the memory. */
+/** Accounts by e-mail address, ignoring case. To save memory, it stores only a hash of each address, unless two hashes collide. */
 export class EmailIndex {
   readonly #byHash = new NumberTable(1);
   /** Addresses whose hash was taken when they were added. */
   readonly #colliding = new Map<string, AccountId>();
 
-  /** The only account that can have the address. It may have another one. */
+  /** The only account that can have this address. The caller must compare the two addresses, since only their hashes may match. */
   candidateFor(email: string): AccountId | undefined {
     const position = this.#byHash.positionOf(hashOf(email));
     return this.#colliding.get(foldName(email)) ?? (position < 0 ? undefined : this.#byHash.get(position, 0));
@@ -28,7 +28,7 @@ export class EmailIndex {
   }
 }
 
-/** Small enough for the narrow cells of a `NumberTable`. */
+/** 31 bits, so that `NumberTable` stores each number in four bytes. */
 function hashOf(email: string): number {
   return fingerprintTexts(foldName(email)) % 2 ** 31;
 }
