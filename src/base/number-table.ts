@@ -1,23 +1,21 @@
 import { assert } from './assert.ts';
+import { noCells, wideEnough } from './number-cells.ts';
 
-type Cells = Uint32Array | Float64Array;
-
-const noCells: Cells = new Uint32Array(0);
-const largestNarrow = 0xffff_ffff;
+/** A table for at most this many rows has no hash index, and is searched from its start. */
+const mostScanned = 64;
 const slotsPerRow = 2;
 const goldenRatio = 0x9e37_79b1;
 
 /**
- * Rows of safe, non-negative integers, by key and in the order of their insertion. They lie in one array outside the heap, with four bytes
- * for each number until one needs more.
+ * Rows of safe, non-negative integers, by key and in the order of their insertion. They lie in one array outside the heap.
  *
  * A row is addressed by its position, which is valid until the next `add` or `delete`.
  */
 export class NumberTable {
   readonly #width: number;
   /**
-   * First the rows: the key + 1, or 0 in a deleted row, and the columns. Then the slots of a hash index with linear probing: the position
-   * of a row + 1, or 0.
+   * First the rows: the key + 1, or 0 in a deleted row, and the columns. Then, in a large table, the slots of a hash index with linear
+   * probing: the position of a row + 1, or 0.
    */
   #cells = noCells;
   #capacity = 0;
@@ -40,7 +38,7 @@ export class NumberTable {
   /** -1 if there is no such row. */
   positionOf(key: number): number {
     if (this.#size === 0 || key < 0) return -1;
-    return (this.#cells[this.#slotOf(key)] ?? 0) - 1;
+    return this.#capacity > mostScanned ? (this.#cells[this.#slotOf(key)] ?? 0) - 1 : this.#scan(key);
   }
 
   get(position: number, column: number): number {
@@ -69,13 +67,15 @@ export class NumberTable {
     return true;
   }
 
+  positions(): readonly number[] {
+    const positions: number[] = [];
+    for (let position = 0; position < this.#used; position++)
+      if (this.#cells[position * this.#width] !== 0) positions.push(position);
+    return positions;
+  }
+
   keys(): readonly number[] {
-    const keys: number[] = [];
-    for (let position = 0; position < this.#used; position++) {
-      const stored = this.#cells[position * this.#width] ?? 0;
-      if (stored > 0) keys.push(stored - 1);
-    }
-    return keys;
+    return this.positions().map((position) => (this.#cells[position * this.#width] ?? 0) - 1);
   }
 
   /** Later changes of either table do not affect the other. The cells are copied only when they change. */
@@ -88,6 +88,12 @@ export class NumberTable {
     copy.#isShared = true;
     this.#isShared = true;
     return copy;
+  }
+
+  #scan(key: number): number {
+    for (let position = 0; position < this.#used; position++)
+      if (this.#cells[position * this.#width] === key + 1) return position;
+    return -1;
   }
 
   /** The slot of the key, or else the free one that it would get. */
@@ -106,15 +112,13 @@ export class NumberTable {
   #append(key: number): number {
     const position = this.#used++;
     this.#size++;
-    this.#write(this.#slotOf(key), position + 1);
+    if (this.#capacity > mostScanned) this.#write(this.#slotOf(key), position + 1);
     this.#write(position * this.#width, key + 1);
     return position;
   }
 
   #write(at: number, value: number): void {
-    if (value > largestNarrow && this.#cells instanceof Uint32Array)
-      this.#cells = new Float64Array(this.#cells);
-    else if (this.#isShared) this.#cells = this.#cells.slice();
+    this.#cells = wideEnough(this.#isShared ? this.#cells.slice() : this.#cells, value);
     this.#isShared = false;
     this.#cells[at] = value;
   }
@@ -123,7 +127,7 @@ export class NumberTable {
   #rebuild(capacity: number): void {
     const [old, width] = [this.#cells, this.#width];
     const end = this.#used * width;
-    this.#cells = new Uint32Array(capacity * (width + slotsPerRow));
+    this.#cells = new Uint32Array(capacity * (capacity > mostScanned ? width + slotsPerRow : width));
     this.#capacity = capacity;
     this.#used = 0;
     this.#size = 0;

@@ -40,11 +40,13 @@ t.test('number table: behaves as a Map, and so do its copies', async (t) => {
 });
 
 t.test('number table: a number that cannot be a key is neither found nor added', async (t) => {
-  const table = new NumberTable(1);
-  for (let key = 0; key < 100; key++) table.add(key);
-  for (let key = 50; key < 100; key++) table.delete(key);
-  for (const key of [-1, 0.5, Number.NaN, 2 ** 53]) {
-    t.equal(table.positionOf(key), -1);
-    t.throws(() => table.add(key), /safe integer/);
+  for (const size of [10, 1_000]) {
+    const table = new NumberTable(1);
+    for (let key = 0; key < size; key++) table.add(key);
+    for (let key = size / 2; key < size; key++) table.delete(key);
+    for (const key of [-1, 0.5, Number.NaN, 2 ** 53]) {
+      t.equal(table.positionOf(key), -1);
+      t.throws(() => table.add(key), /safe integer/);
+    }
   }
 });
