@@ -327,6 +327,15 @@ export class Lobby extends LargeConversation implements LobbyView, ConversationD
 
 export type Conversation = DirectConversation | Group | Lobby;
 
+/** `index`: of the log entry that creates the group. */
+export function groupId(index: number): ConversationId {
+  return `g:${index}`;
+}
+
+export function creationIndexOf(group: ConversationId): number {
+  return Number(group.slice('g:'.length));
+}
+
 /** The same for both sides: the smaller id comes first. */
 export function directConversationId(a: AccountId, b: AccountId): ConversationId {
   return a <= b ? `d:${a}:${b}` : `d:${b}:${a}`;

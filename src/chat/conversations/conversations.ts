@@ -11,7 +11,6 @@ import {
   type Conversation,
   DirectConversation,
   directConversationId,
-  endsOf,
   Group,
   Lobby,
   lobbyId,
@@ -20,18 +19,16 @@ import { type DirectBounds, DirectConversations, type Fronts } from './direct-co
 import { frozenGroups, frozenLobby } from './frozen-conversations.ts';
 import { Groups } from './groups.ts';
 import type { Members } from './members.ts';
-
-/** Groups, and of direct conversations the account at the other end. Arrays, since most accounts have few and a `Set` takes more memory. */
-type ByAccount = Map<AccountId, (Group | AccountId)[]>;
+import { OwnConversations } from './own-conversations.ts';
 
 /** The lobby, and the stored direct conversations by member. Collected while their rows are checked, so that a start decodes them once. */
 export class ConversationKeys {
-  readonly byAccount: ByAccount = new Map();
+  readonly own = new OwnConversations();
   lobby = emptyLobby();
 
   add(data: ConversationData): void {
     if (data.id === lobbyId) this.lobby = new Lobby(data);
-    else indexDirect(this.byAccount, data.id, data.memberships);
+    else this.own.addDirect(data.id, data.memberships);
   }
 }
 
@@ -42,7 +39,7 @@ export class Conversations {
   readonly #groups = new Groups();
   readonly #direct: DirectConversations;
   /** Without the lobby. */
-  #byAccount: ByAccount = new Map();
+  #own = new OwnConversations();
   #lobby = emptyLobby();
   /** A sender's messages come in runs, so this saves building and hashing the same id. */
   #lastDirect: {
@@ -86,17 +83,22 @@ export class Conversations {
 
   /** Unordered, without the lobby. */
   of(account: AccountId): readonly (DirectView | Group)[] {
-    return (this.#byAccount.get(account) ?? []).map((own) =>
-      typeof own === 'number' ? this.#direct.view(directConversationId(account, own)) : own,
+    const directs = this.partnersOf(account).map((other) =>
+      this.#direct.view(directConversationId(account, other)),
     );
+    return [...this.groupsOf(account), ...directs];
   }
 
   groupsOf(account: AccountId): readonly Group[] {
-    return this.#byAccount.get(account)?.filter((own) => typeof own !== 'number') ?? [];
+    return this.#own.groupsOf(account).map((index) => {
+      const group = this.#groups.byCreationIndex(index);
+      assert(group !== undefined, 'a deleted group has no members');
+      return group;
+    });
   }
 
   partnersOf(account: AccountId): readonly AccountId[] {
-    return this.#byAccount.get(account)?.filter((own) => typeof own === 'number') ?? [];
+    return this.#own.partnersOf(account);
   }
 
   /** See `ChatView.groupsVisibleTo`. */
@@ -149,7 +151,7 @@ export class Conversations {
   /** Adds the membership of a restored account. */
   returnTo(conversation: DirectConversation, membership: MembershipData): void {
     conversation.enter(membership);
-    indexDirect(this.#byAccount, conversation.id, [membership]);
+    this.#own.addDirect(conversation.id, [membership]);
     this.#changes.put(conversation);
   }
 
@@ -176,17 +178,13 @@ export class Conversations {
     conversation.enter(this.#changes, membership);
     if (conversation.kind === 'lobby') return;
     this.#groups.forgetOrder(conversation);
-    index(this.#byAccount, membership.account, conversation);
+    this.#own.addGroup(conversation.id, membership.account);
   }
 
   leave(group: Group, account: AccountId): void {
     if (!group.leave(this.#changes, account)) return;
     this.#groups.forgetOrder(group);
-    const own = this.#byAccount.get(account) ?? [];
-    // `filter` is too slow for an account that leaves thousands of groups in one entry.
-    const position = own.indexOf(group);
-    assert(position >= 0, 'a group is indexed for each member');
-    this.#setOwn(account, own.toSpliced(position, 1));
+    this.#own.removeGroup(group.id, account);
   }
 
   /** Deletes the group with its members and messages. */
@@ -253,8 +251,8 @@ export class Conversations {
 
   /** Removes an account from its direct conversations, and deletes those without members. */
   leaveDirect(account: AccountId): void {
-    for (const other of this.#byAccount.get(account) ?? []) {
-      const conversation = typeof other === 'number' ? this.knownDirect(account, other) : undefined;
+    for (const other of this.partnersOf(account)) {
+      const conversation = this.knownDirect(account, other);
       if (conversation === undefined) continue;
       conversation.leave(account);
       if (conversation.members.length > 0) {
@@ -265,7 +263,7 @@ export class Conversations {
         this.#changes.dropStream(conversation.id);
       }
     }
-    this.#setOwn(account, [...this.groupsOf(account)]);
+    this.#own.removeDirects(account);
     this.#lobby.leave(this.#changes, account);
   }
 
@@ -278,15 +276,14 @@ export class Conversations {
   ): void {
     rows.delete(lobbyId);
     this.#direct.restore(rows);
-    this.#byAccount = keys.byAccount;
+    this.#own = keys.own;
     this.#lobby = keys.lobby;
     this.#groups.restore(groups.map((data) => new Group(data)));
     for (const large of [this.#lobby, ...this.#groups.all()]) {
       large.cutFront(this.#fronts.get(large.id)?.firstSequence ?? 1);
       large.memberRows = members.get(large.id) ?? large.memberRows;
-      if (large.kind === 'group')
-        for (const account of large.members()) index(this.#byAccount, account, large);
     }
+    this.#own.restoreGroups([...this.#groups.all()]);
   }
 
   *rows(): Iterable<Row> {
@@ -304,7 +301,7 @@ export class Conversations {
 
   clear(): void {
     this.#direct.restore(new PackedMap());
-    this.#byAccount.clear();
+    this.#own = new OwnConversations();
     this.#groups.clear();
     this.#lobby = emptyLobby();
   }
@@ -313,7 +310,7 @@ export class Conversations {
     const id = directConversationId(a, b);
     const opened = new DirectConversation({ id, memberships, lastSequence: 0, lastIndex: 0 });
     this.#direct.add(opened);
-    indexDirect(this.#byAccount, id, memberships);
+    this.#own.addDirect(id, memberships);
     return opened;
   }
 
@@ -322,24 +319,6 @@ export class Conversations {
     if (read >= 1 && read <= this.#lobby.lastSequence && !this.#lobby.memberRows.has(account))
       this.enter(this.#lobby, newMembership(account, 0, 0));
   }
-
-  #setOwn(account: AccountId, own: (Group | AccountId)[]): void {
-    if (own.length === 0) this.#byAccount.delete(account);
-    else this.#byAccount.set(account, own);
-  }
-}
-
-function index(byAccount: ByAccount, account: AccountId, added: Group | AccountId): void {
-  const own = byAccount.get(account);
-  if (own === undefined) byAccount.set(account, [added]);
-  // `push` would reserve 16 more slots, and `concat` takes twice as long.
-  else if (own.length < 16) byAccount.set(account, own.toSpliced(own.length, 0, added));
-  else own.push(added);
-}
-
-function indexDirect(byAccount: ByAccount, id: ConversationId, members: readonly MembershipData[]): void {
-  const [a, b] = endsOf(id);
-  for (const { account } of members) index(byAccount, account, account === a ? b : a);
 }
 
 function emptyLobby(): Lobby {

@@ -2,12 +2,13 @@
 
 import { foldName } from '../names/names.ts';
 import type { AccountId, ConversationId, NamedAccount } from '../vocabulary/types.ts';
-import type { Group } from './conversation.ts';
+import { creationIndexOf, type Group } from './conversation.ts';
 import type { Members } from './members.ts';
 import { byName, SortedGroups } from './sorted-groups.ts';
 
 export class Groups {
   readonly #byId = new Map<ConversationId, Group>();
+  readonly #byCreationIndex = new Map<number, Group>();
   readonly #byFoldedName = new Map<string, Group>();
   readonly #byPort = new Map<number, Group>();
   #sorted = new SortedGroups();
@@ -21,6 +22,10 @@ export class Groups {
 
   byId(id: ConversationId): Group | undefined {
     return this.#byId.get(id);
+  }
+
+  byCreationIndex(index: number): Group | undefined {
+    return this.#byCreationIndex.get(index);
   }
 
   byName(name: string): Group | undefined {
@@ -89,6 +94,7 @@ export class Groups {
   remove(group: Group): void {
     this.#unindex(group);
     this.#byId.delete(group.id);
+    this.#byCreationIndex.delete(creationIndexOf(group.id));
     this.#membersInOrder.delete(group.id);
   }
 
@@ -101,6 +107,7 @@ export class Groups {
 
   clear(): void {
     this.#byId.clear();
+    this.#byCreationIndex.clear();
     this.#byFoldedName.clear();
     this.#byPort.clear();
     this.#membersInOrder.clear();
@@ -109,6 +116,7 @@ export class Groups {
 
   #index(group: Group): void {
     this.#byId.set(group.id, group);
+    this.#byCreationIndex.set(creationIndexOf(group.id), group);
     for (const name of namesOf(group)) this.#byFoldedName.set(name, group);
     if (group.listenerPort !== null) this.#byPort.set(group.listenerPort, group);
   }

@@ -1,7 +1,7 @@
 import { oneOf, optional, text } from '../../codecs/fields.ts';
-import type { Group } from '../../conversations/conversation.ts';
+import { type Group, groupId } from '../../conversations/conversation.ts';
 import type { GroupAddress, Visibility } from '../../vocabulary/group-types.ts';
-import type { Account, ConversationId } from '../../vocabulary/types.ts';
+import type { Account } from '../../vocabulary/types.ts';
 import { command } from '../command.ts';
 import { accept, type Context, reject } from '../context.ts';
 import { groupPassword, hashError, hasMostGroups, joinError, nameError } from './group-rights.ts';
@@ -35,7 +35,7 @@ export function makeGroup(
   visibility: Visibility = 'public',
 ): Group {
   const { tables, entry } = context;
-  const id: ConversationId = `g:${entry.index}`;
+  const id = groupId(entry.index);
   const group = tables.conversations.addGroup({
     id,
     name,

@@ -1,5 +1,6 @@
 import { limits } from '../../../base/limits.ts';
 import { importedRecord } from '../../codecs/import-codec.ts';
+import { groupId } from '../../conversations/conversation.ts';
 import { bearerName, foldName, formatOfName, isName, isPreparedName } from '../../names/names.ts';
 import { isDisplayName, isEmail } from '../../names/profile-fields.ts';
 import { isUuid } from '../../names/uuid.ts';
@@ -168,7 +169,7 @@ function importGroup(context: Context, record: RecordOf<'group'>): Result {
   if (error !== null) return reject(error);
   if (owner !== null && accounts.byId(owner) === undefined) return reject('UNKNOWN_USER');
   if (hasMostGroups(context)) return reject('TOO_MANY_GROUPS');
-  const id = `g:${entry.index}`;
+  const id = groupId(entry.index);
   const alias = freeAlias(tables, record);
   const data = { id, name, alias, owner, passwordHash, credential: 1, createdMs, address, visibility };
   conversations.addGroup({ ...data, listenerPort: null, lastSequence: 0, lastIndex: 0 });
