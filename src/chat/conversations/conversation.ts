@@ -327,7 +327,7 @@ export class Lobby extends LargeConversation implements LobbyView, ConversationD
 
 export type Conversation = DirectConversation | Group | Lobby;
 
-/** `index`: of the log entry that creates the group. */
+/** The id of the group that the log entry with this index creates. */
 export function groupId(index: number): ConversationId {
   return `g:${index}`;
 }

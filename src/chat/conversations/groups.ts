@@ -8,6 +8,7 @@ import { byName, SortedGroups } from './sorted-groups.ts';
 
 export class Groups {
   readonly #byId = new Map<ConversationId, Group>();
+  /** For listing an account's groups: building each id for `#byId` is several times slower. */
   readonly #byCreationIndex = new Map<number, Group>();
   readonly #byFoldedName = new Map<string, Group>();
   readonly #byPort = new Map<number, Group>();

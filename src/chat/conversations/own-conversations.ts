@@ -8,7 +8,7 @@ export class OwnConversations {
   #groups = new NumberLists();
   readonly #directs = new NumberLists();
 
-  /** As the log indexes of their creation. */
+  /** Identifies each group by the index of the log entry that created it. */
   groupsOf(account: AccountId): readonly number[] {
     return this.#groups.of(account);
   }
