@@ -23,6 +23,7 @@ export const releases = {
   5: '19c6398',
   6: '25f7536',
   7: '30cb34a',
+  8: 'b022c16',
 } as const;
 
 /** Released sources need these earlier major versions. */
@@ -31,12 +32,15 @@ const releasedPackages = { cookie: 'released-cookie', '@fastify/static': 'releas
 /** Leaves out the keys of the harness that released versions refuse. */
 export const releasedConfig = { previews: undefined };
 
-/** Within the checkout, so that its packages are found. Null without the history, as in a shallow clone. */
+/**
+ * Null without the history, as in a shallow clone. It lies within the checkout, so that its packages are found, but not in `node_modules`,
+ * where Node.js runs no TypeScript.
+ */
 export async function released(
   commit: string,
   entries: readonly string[] = ['main'],
 ): Promise<Released | null> {
-  const root = join(checkout, 'node_modules', '.cache', 'conclave', `released-${commit}`);
+  const root = join(checkout, '.cache', `released-${commit}`);
   if (!existsSync(root) && !extract(commit, root)) return null;
   return { root, programs: await buildPrograms(root, entries) };
 }
