@@ -1,4 +1,5 @@
 import type { Clock } from './clock.ts';
+import { MinHeap } from './min-heap.ts';
 
 export const sliceItems = 1_000;
 
@@ -22,7 +23,7 @@ export async function* inSlices<Item>(
 
 /** Like `flatMap`, with a pause after each slice. The first slice is done before it returns, so a short list is read at one instant. */
 export async function flatMapInSlices<Item, Found>(
-  items: readonly Item[],
+  items: Iterable<Item>,
   map: (item: Item) => readonly Found[],
   clock: Pick<Clock, 'after'>,
 ): Promise<Found[]> {
@@ -33,6 +34,29 @@ export async function flatMapInSlices<Item, Found>(
     if (++done % sliceItems === 0) await nextTurn(clock);
   }
   return found;
+}
+
+/** Like `toSorted`, with a pause after each slice. Equal items may change their order. */
+export async function sortInSlices<Item extends object>(
+  items: readonly Item[],
+  compare: (a: Item, b: Item) => number,
+  clock: Pick<Clock, 'after'>,
+): Promise<Item[]> {
+  if (items.length <= sliceItems) return items.toSorted(compare);
+  const runs = new MinHeap<{ readonly first: Item; readonly rest: Iterator<Item, undefined> }>((a, b) =>
+    compare(a.first, b.first),
+  );
+  const add = (rest: Iterator<Item, undefined>): void => {
+    const { value: first } = rest.next();
+    if (first !== undefined) runs.push({ first, rest });
+  };
+  for await (const slice of inSlices(items, clock)) add(slice.toSorted(compare).values());
+  const sorted: Item[] = [];
+  for (let run = runs.pop(); run !== undefined; run = runs.pop()) {
+    add(run.rest);
+    if (sorted.push(run.first) % sliceItems === 0) await nextTurn(clock);
+  }
+  return sorted;
 }
 
 function nextTurn(clock: Pick<Clock, 'after'>): Promise<void> {

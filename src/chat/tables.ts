@@ -116,7 +116,7 @@ export function freezeTables(tables: Tables): FrozenState {
     isDisabled: (account) => disabled(account) !== undefined,
     ...tables.conversations.frozen(retention),
     amended: tables.amendments.frozen(),
-    threadsIn: tables.threads.frozen(),
+    threads: tables.threads.frozen(),
     retentionOf: (conversation) => retention.get(conversation),
     detailsOf: tables.details.frozen(),
     preferencesIn: tables.preferences.frozen(),

@@ -60,7 +60,7 @@ export class MemberPreferences extends PackedTable<PreferencesData> implements P
 
   frozen(): FrozenState['preferencesIn'] {
     const rows = this.copy();
-    return (conversation) => [...rows.values(`${conversation}/`)];
+    return (conversation) => rows.values(`${conversation}/`);
   }
 
   /** Returns all preferences after the change. */

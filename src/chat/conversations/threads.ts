@@ -3,6 +3,7 @@ import { PackedMap } from '../../base/packed-map.ts';
 import type { ChangeSet, Row } from '../rows/changes.ts';
 import { threadId, threadRow } from '../rows/conversation-rows.ts';
 import { PackedTable } from '../rows/packed-table.ts';
+import type { FrozenThreads } from '../vocabulary/frozen-state.ts';
 import type { Thread, ThreadsView } from '../vocabulary/thread-types.ts';
 import type { AccountId, ConversationId, Message } from '../vocabulary/types.ts';
 import { ThreadReplies } from './thread-replies.ts';
@@ -75,10 +76,12 @@ export class Threads implements ThreadsView {
     return this.#replies.countAfter(conversation, sequence);
   }
 
-  /** Returns a function that lists the threads of a conversation, sorted by root. Later changes do not affect it. */
-  frozen(): (conversation: ConversationId) => readonly Thread[] {
+  frozen(): FrozenThreads {
     const threads = this.#threads.copy();
-    return (conversation) => [...threads.values(`${conversation}/`)].sort((a, b) => a.root - b.root);
+    return {
+      in: (conversation) => threads.values(`${conversation}/`),
+      of: (conversation, root) => threads.get(threadId({ conversation, root })),
+    };
   }
 
   followedBy(account: AccountId): readonly Thread[] {

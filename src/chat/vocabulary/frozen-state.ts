@@ -42,17 +42,23 @@ export interface FrozenDirects {
   byId(id: ConversationId): FrozenConversation;
 }
 
+/** Decodes a thread each time it is asked for. */
+export interface FrozenThreads {
+  /** Unordered. */
+  in(conversation: ConversationId): Iterable<Thread>;
+  of(conversation: ConversationId, root: number): Thread | undefined;
+}
+
 export interface FrozenState extends FrozenAccountDetails {
   /** In the order of `ChatView.groups`. */
   readonly groups: FrozenList;
   readonly lobby: FrozenLobby;
   readonly directs: FrozenDirects;
+  readonly threads: FrozenThreads;
   amended(conversation: ConversationId, sequence: number): AmendedMessage | undefined;
-  /** Sorted by root. */
-  threadsIn(conversation: ConversationId): readonly Thread[];
   retentionOf(conversation: ConversationId): RetentionData | undefined;
   detailsOf(conversation: ConversationId): ConversationDetails;
   preferencesIn(
     conversation: ConversationId,
-  ): readonly { readonly account: AccountId; readonly preferences: Preferences }[];
+  ): Iterable<{ readonly account: AccountId; readonly preferences: Preferences }>;
 }

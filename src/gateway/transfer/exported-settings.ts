@@ -1,5 +1,7 @@
 /** The lines of an export for profiles, topics, pins, followers, preferences and origins. */
+import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
+import { flatMapInSlices, sortInSlices } from '../../base/slices.ts';
 import { pictureStream } from '../../chat/accounts/profiles.ts';
 import type { FrozenState } from '../../chat/vocabulary/frozen-state.ts';
 import type { ConversationDetails } from '../../chat/vocabulary/group-types.ts';
@@ -12,8 +14,8 @@ import type { ExportLine } from './file-exporter.ts';
 
 export interface ConversationSettings {
   readonly details: ConversationDetails;
-  readonly threads: readonly Thread[];
-  readonly preferences: ReturnType<FrozenState['preferencesIn']>;
+  /** Each has a follower who is exported. */
+  readonly threads: Iterable<Thread>;
 }
 
 /** Accounts that are not exported are left out of lists, and are null elsewhere. */
@@ -45,7 +47,7 @@ export class ExportedSettings {
 
   /** They follow the conversation's messages. */
   *linesOf(
-    { details, threads, preferences }: ConversationSettings,
+    { details, threads }: ConversationSettings,
     conversation: string | readonly string[],
   ): Generator<ExportLine, void, void> {
     const { topic, topicMs, description } = details;
@@ -65,12 +67,32 @@ export class ExportedSettings {
       yield { kind: 'pin', conversation, sequence, by: this.#accounts.uuidOf(by), pinnedMs };
     for (const thread of threads) {
       const followers = this.#byName(thread.followers).map(([account, { read }]) => ({ account, read }));
-      if (followers.length > 0) yield { kind: 'thread', conversation, sequence: thread.root, followers };
+      yield { kind: 'thread', conversation, sequence: thread.root, followers };
     }
-    for (const [account, own] of this.#byName(preferences)) {
-      const { notify, favourite, section, hiddenAt, unreadFrom } = own.preferences;
-      yield { kind: 'preferences', conversation, account, notify, favourite, section, hiddenAt, unreadFrom };
-    }
+  }
+
+  /** Sorted by UUID. In the lobby, every account can have one. */
+  async preferenceLines(
+    rows: ReturnType<FrozenState['preferencesIn']>,
+    conversation: string | readonly string[],
+    clock: Pick<Clock, 'after'>,
+  ): Promise<readonly ExportLine[]> {
+    const lines = await flatMapInSlices(
+      rows,
+      ({ account: id, preferences: { notify, favourite, section, hiddenAt, unreadFrom } }) =>
+        this.#namesOf([id]).map((account) => ({
+          kind: 'preferences',
+          conversation,
+          account,
+          notify,
+          favourite,
+          section,
+          hiddenAt,
+          unreadFrom,
+        })),
+      clock,
+    );
+    return await sortInSlices(lines, (a, b) => (a.account < b.account ? -1 : 1), clock);
   }
 
   /** `conversation`: the name of the origin's group, if it has one. */

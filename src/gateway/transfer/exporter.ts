@@ -7,7 +7,7 @@ import { groupMark } from '../../base/addresses.ts';
 import type { Clock } from '../../base/clock.ts';
 import { DigestTable } from '../../base/digest-table.ts';
 import { CodedError } from '../../base/errors.ts';
-import { inSlices } from '../../base/slices.ts';
+import { flatMapInSlices, inSlices, sortInSlices } from '../../base/slices.ts';
 import { decodeAmendment } from '../../chat/codecs/amendment-codec.ts';
 import { decodeMessage } from '../../chat/codecs/message-codec.ts';
 import { amendmentStream } from '../../chat/conversations/amendments.ts';
@@ -29,6 +29,7 @@ import { deletedMessageText } from '../../protocol/requests.ts';
 import type { StateStore } from '../../store/state-store.ts';
 import { ExportedAccounts } from './exported-accounts.ts';
 import { ExportedSettings } from './exported-settings.ts';
+import { ExportedThreads } from './exported-threads.ts';
 import { type ExportLine, type FileSource, fileLines } from './file-exporter.ts';
 
 export const exportVersion = 1;
@@ -127,17 +128,18 @@ export class Exporter {
     }
     const withReceipts = new Set(accounts.receipts.map(({ conversation }) => conversation));
     const namesForReceipts = new Map<ConversationId, readonly string[]>();
-    for (const head of first.subarray(0, accounts.count)) {
+    for (const head of first.subarray(0, accounts.count).filter((position) => position >= 0)) {
       const own: ConversationId[] = [];
       for (let position = head; position >= 0; position = next[position] ?? -1) own.push(ids[position] ?? '');
-      for (const id of this.#inOrder(own)) {
+      for (const id of await this.#inOrder(own)) {
         const names = yield* this.#direct(directs.byId(id));
         if (withReceipts.has(id)) namesForReceipts.set(id, names);
       }
     }
     for (const receipt of accounts.receipts) {
       const names = namesForReceipts.get(receipt.conversation);
-      if (names !== undefined) yield this.#receiptLine(receipt, names);
+      const canBecomeDue = receipt.due || accounts.has(receipt.to);
+      if (names !== undefined && canBecomeDue) yield this.#receiptLine(receipt, names);
     }
   }
 
@@ -164,8 +166,7 @@ export class Exporter {
     const ageMs = state.retentionOf(id)?.ageMs ?? null;
     const details = state.detailsOf(id);
     const timePeaks = new Set(details.timePeaks);
-    const threads = state.threadsIn(id);
-    const threadReplies = new Set(threads.flatMap(({ replies }) => replies));
+    const threads = await ExportedThreads.read(state.threads, id, this.#accounts, this.#clock);
     if (ageMs !== null || firstSequence > 1)
       yield { kind: 'kept', conversation, ageMs, first: firstSequence };
     for (let from = firstSequence; from <= lastSequence; from += pageRecords) {
@@ -186,17 +187,18 @@ export class Exporter {
         const line = this.#messageLine(message, conversation);
         yield {
           ...line,
-          ...(threadReplies.has(sequence) ? { inThread: true } : {}),
+          ...(threads.isReply(sequence) ? { inThread: true } : {}),
           ...(timePeaks.has(sequence - 1) ? { stepsBack: true } : {}),
         };
         if (amended !== undefined) yield* this.#amended(amended, conversation);
       }
     }
     const members = new Set(memberships.map(({ account }) => account));
-    const preferences = state
-      .preferencesIn(id)
-      .filter(({ account }) => id === lobbyId || members.has(account));
-    yield* this.#settings.linesOf({ details, threads, preferences }, conversation);
+    yield* this.#settings.linesOf({ details, threads: threads.followed() }, conversation);
+    const preferences = Iterator.from(state.preferencesIn(id)).filter(
+      ({ account }) => id === lobbyId || members.has(account),
+    );
+    yield* await this.#settings.preferenceLines(preferences, conversation, this.#clock);
   }
 
   /** The message as it was when the export began, without deleted text. */
@@ -237,7 +239,7 @@ export class Exporter {
   }
 
   /** Orders direct conversations by the other member: accounts by UUID, then deleted accounts by number, then unnumbered ones by id. */
-  #inOrder(ids: readonly ConversationId[]): readonly ConversationId[] {
+  async #inOrder(ids: readonly ConversationId[]): Promise<readonly ConversationId[]> {
     const accounts = this.#accounts;
     const rank = (ends: readonly AccountId[]): readonly [number, string | number] => {
       const deleted = ends.find((end) => !accounts.has(end));
@@ -246,10 +248,13 @@ export class Exporter {
       const number = accounts.numberOf(deleted);
       return number === undefined ? [2, deleted] : [1, number];
     };
-    return ids
-      .map((id) => ({ id, rank: rank(endsOf(id)) }))
-      .sort((a, b) => a.rank[0] - b.rank[0] || (a.rank[1] < b.rank[1] ? -1 : 1))
-      .map(({ id }) => id);
+    const ranked = await flatMapInSlices(ids, (id) => [{ id, rank: rank(endsOf(id)) }], this.#clock);
+    const sorted = await sortInSlices(
+      ranked,
+      (a, b) => a.rank[0] - b.rank[0] || (a.rank[1] < b.rank[1] ? -1 : 1),
+      this.#clock,
+    );
+    return sorted.map(({ id }) => id);
   }
 
   /** Guests are not exported: their groups go to the member who would inherit them. */
