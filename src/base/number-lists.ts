@@ -36,6 +36,10 @@ export class NumberLists {
     return lists;
   }
 
+  has(key: number): boolean {
+    return this.#places.positionOf(key) >= 0;
+  }
+
   /** A copy, in the order of adding. */
   of(key: number): readonly number[] {
     const place = this.#places.positionOf(key);
@@ -61,18 +65,32 @@ export class NumberLists {
   remove(key: number, value: number): boolean {
     const place = this.#places.positionOf(key);
     if (place < 0) return false;
-    const start = this.#places.get(place, columns.start);
-    const list = this.#cells.subarray(start, start + this.#places.get(place, columns.length));
+    const list = this.#listAt(place);
     const at = list.indexOf(value);
     if (at < 0) return false;
     list.copyWithin(at, at + 1);
-    if (list.length === 1) this.#places.delete(key);
-    else this.#places.set(place, columns.length, list.length - 1);
+    this.#shorten(key, place, list.length - 1);
     return true;
   }
 
-  delete(key: number): void {
-    this.#places.delete(key);
+  /** Sorts the list, then removes and returns its last `count` values. */
+  takeLargest(key: number, count: number): readonly number[] {
+    const place = this.#places.positionOf(key);
+    if (place < 0) return [];
+    const list = this.#listAt(place).sort();
+    const kept = Math.max(0, list.length - count);
+    this.#shorten(key, place, kept);
+    return Array.from(list.subarray(kept));
+  }
+
+  #listAt(place: number): Cells {
+    const start = this.#places.get(place, columns.start);
+    return this.#cells.subarray(start, start + this.#places.get(place, columns.length));
+  }
+
+  #shorten(key: number, place: number, length: number): void {
+    if (length === 0) this.#places.delete(key);
+    else this.#places.set(place, columns.length, length);
   }
 
   #placeOf(key: number): number {

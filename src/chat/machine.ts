@@ -7,8 +7,9 @@ import type { Changes, StoredRows } from '../base/changes.ts';
 import { fingerprintRow } from './codecs/fingerprint.ts';
 import { removeAccount } from './commands/accounts/delete-account.ts';
 import { EntryContext, type Tables } from './commands/context.ts';
+import { purgeSomeOfGroup } from './commands/groups/purge-group.ts';
 import { endToken } from './commands/tokens/revoke-token.ts';
-import { directConversationId } from './conversations/conversation.ts';
+import { directConversationId, isGroupId } from './conversations/conversation.ts';
 import { execute } from './execute.ts';
 import { RowLoader } from './row-loader.ts';
 import type { PasswordReset, Tombstone } from './rows/account-rows.ts';
@@ -66,6 +67,7 @@ export class ChatMachine implements ChatView {
   readonly profiles: ChatView['profiles'];
   readonly preferences: ChatView['preferences'];
   readonly push: ChatView['push'];
+  readonly purges: ChatView['purges'];
   readonly #changes = new ChangeSet((stream) => this.#dropConversation(stream));
   readonly #tables: Tables;
   #clusterMs = 0;
@@ -81,6 +83,7 @@ export class ChatMachine implements ChatView {
     this.profiles = this.#tables.profiles;
     this.preferences = this.#tables.preferences;
     this.push = this.#tables.push;
+    this.purges = this.#tables.purges;
   }
 
   /** Answers any bytes. An exception is a bug and must stop the node. */
@@ -337,7 +340,9 @@ export class ChatMachine implements ChatView {
 
   /** Called when the messages of a conversation are deleted. */
   #dropConversation(conversation: ConversationId): void {
-    this.#tables.files.dropConversation(conversation);
+    // An import can create a direct conversation again, under the same id.
+    if (isGroupId(conversation)) purgeSomeOfGroup(this.#tables, conversation, this.#format);
+    else this.#tables.files.releaseBelow(conversation, Number.POSITIVE_INFINITY);
     this.#tables.amendments.drop(conversation);
     this.#tables.retention.delete(conversation);
     this.#tables.details.delete(conversation);

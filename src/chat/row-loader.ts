@@ -12,6 +12,7 @@ import { FileIndex } from './conversations/file-index.ts';
 import { importTicketRow, originRow } from './conversations/imports.ts';
 import { StoredMembers } from './conversations/members.ts';
 import { preferencesRow } from './conversations/preferences.ts';
+import { accountPurgeRow, groupPurgeRow } from './conversations/purges.ts';
 import { ThreadKeys } from './conversations/threads.ts';
 import {
   accountRow,
@@ -72,6 +73,8 @@ const kinds = {
   lastLogins: lastLoginRow,
   disabled: disabledRow,
   importTickets: importTicketRow,
+  accountPurges: accountPurgeRow,
+  groupPurges: groupPurgeRow,
 };
 
 /** These stay encoded. */

@@ -17,6 +17,7 @@ import { defaultFileBounds, type FileBounds, Files } from './conversations/files
 import { Hooks } from './conversations/hooks.ts';
 import { Imports } from './conversations/imports.ts';
 import { MemberPreferences } from './conversations/preferences.ts';
+import { defaultPurgeBounds, type PurgeBounds, Purges } from './conversations/purges.ts';
 import { Retention } from './conversations/retention.ts';
 import { Senders } from './conversations/senders.ts';
 import { Threads } from './conversations/threads.ts';
@@ -35,13 +36,19 @@ import { type KeyedAnswerBounds, KeyedAnswers } from './sessions/keyed-answers.t
 import { defaultSessionBounds, type SessionBounds, Sessions } from './sessions/sessions.ts';
 import type { FrozenState } from './vocabulary/frozen-state.ts';
 
-export type TableBounds = Partial<SessionBounds & FileBounds & KeyedAnswerBounds & DirectBounds>;
+export type TableBounds = Partial<
+  SessionBounds & FileBounds & KeyedAnswerBounds & DirectBounds & PurgeBounds
+>;
 
 export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
   const retention = new Retention(changes);
+  const purges = new Purges(changes, { ...defaultPurgeBounds, ...bounds });
   return {
     accounts: new Accounts(changes),
-    conversations: new Conversations(changes, retention, { ...defaultDirectBounds, ...bounds }),
+    conversations: new Conversations(changes, retention, purges.accounts, {
+      ...defaultDirectBounds,
+      ...bounds,
+    }),
     senders: new Senders(changes),
     sessions: new Sessions(changes, { ...defaultSessionBounds, ...bounds }),
     files: new Files(changes, { ...defaultFileBounds, ...bounds }),
@@ -62,6 +69,7 @@ export function createTables(changes: ChangeSet, bounds: TableBounds): Tables {
     hooks: new Hooks(changes),
     push: new PushSubscriptions(changes),
     retention,
+    purges,
     details: new Details(changes),
     threads: new Threads(changes),
     imports: new Imports(changes),
@@ -105,6 +113,8 @@ export function restoreTables(tables: Tables, rows: DecodedRows): void {
   tables.imports.restore(rows.origins, rows.importTickets);
   tables.profiles.restore(rows.profiles, rows.devices);
   tables.preferences.restore(rows.preferences);
+  tables.purges.accounts.restore(rows.accountPurges);
+  tables.purges.groups.restore(rows.groupPurges);
 }
 
 export function freezeTables(tables: Tables): FrozenState {

@@ -40,6 +40,7 @@ import type { NativeSocket } from './native/native-socket.ts';
 import { SharedEvents } from './native/shared-events.ts';
 import { SilentNodes } from './native/silent-nodes.ts';
 import { Utilization } from './native/utilization.ts';
+import { Purger } from './purger.ts';
 import { limitReads } from './reads/limited-store.ts';
 import type { SearchPort } from './reads/message-search.ts';
 import { FanOutLimit } from './requests/fan-out-limit.ts';
@@ -88,6 +89,7 @@ export class Edge {
   readonly service: Service;
   readonly uploads: Uploads;
   readonly #retention: RetentionScheduler;
+  readonly #purger: Purger;
   readonly #seen: SeenRecorder;
   readonly #sharedAddresses: SharedAddresses;
   readonly #silentNodes: SilentNodes;
@@ -155,13 +157,16 @@ export class Edge {
     });
     this.#seen = new SeenRecorder({ clock, view, propose: (command) => this.#proposeOwn(command) });
     const { keepDays } = config.messages;
+    const { proposeOwn } = this.service;
+    const leads = (): boolean => engine.status().role === 'leader';
+    this.#purger = new Purger({ clock, purges: view.purges, leads, proposeOwn });
     this.#retention = new RetentionScheduler({
       clock,
       view,
       clusterClock,
-      leads: () => engine.status().role === 'leader',
+      leads,
       defaultMs: keepDays === undefined ? null : keepDays * dayMs,
-      proposeOwn: this.service.proposeOwn,
+      proposeOwn,
     });
     this.#shared = this.#sharedBySessions();
     this.#silentNodes = new SilentNodes(clock, bus, (node) =>
@@ -172,12 +177,14 @@ export class Edge {
         if (this.hasLargeCrowd) recent.add(applied.events);
         hub.publish(applied);
         floods.check();
+        this.#purger.check();
         options.search?.applied(applied.events);
       }),
       engine.onReset((index) => hub.reset(index)),
       engine.onReset(() => options.search?.reset()),
       engine.onStall(() => hub.stalled()),
       engine.onLeader((leader) => this.#announce(leader)),
+      engine.onLeader(() => this.#purger.check()),
       engine.onMembers(() => this.#announceNodes()),
       () => floods.stop(),
       () => this.#silentNodes.stop(),
@@ -254,6 +261,7 @@ export class Edge {
     this.delivery.cursors.stop();
     this.delivery.acknowledger.stop();
     this.#retention.stop();
+    this.#purger.stop();
     this.delivery.hub.stop();
     this.delivery.watchers.stop();
     this.delivery.presence.stop();

@@ -26,8 +26,10 @@ t.test('number lists: behave as a Map of arrays', async (t) => {
       const key = number(seed * seed);
       const isShrinking = step % 2_000 >= 1_200;
       if (random.below(100) === 0) {
-        lists.delete(key);
-        model.set(key, []);
+        const sorted = listOf(key).toSorted((a, b) => a - b);
+        const count = [1, 3, Number.POSITIVE_INFINITY][random.below(3)] ?? 0;
+        if (lists.takeLargest(key, count).join() !== sorted.slice(-count).join()) wrong.push(`take ${step}`);
+        model.set(key, sorted.slice(0, -count));
       } else if (random.below(10) < (isShrinking ? 9 : 2)) {
         const value = listOf(key)[random.below(listOf(key).length + 1)] ?? number(50);
         const at = listOf(key).indexOf(value);
@@ -39,7 +41,8 @@ t.test('number lists: behave as a Map of arrays', async (t) => {
         model.set(key, [...listOf(key), value]);
       }
       for (const each of step % 100 === 0 ? model.keys() : [key])
-        if (lists.of(each).join() !== listOf(each).join()) wrong.push(`list ${each} at ${step}`);
+        if (lists.of(each).join() !== listOf(each).join() || lists.has(each) !== listOf(each).length > 0)
+          wrong.push(`list ${each} at ${step}`);
     }
     t.strictSame(wrong, [], `seed ${seed}`);
   }

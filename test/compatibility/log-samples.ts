@@ -195,6 +195,8 @@ export const commands: { readonly [Kind in Command['kind']]: readonly Extract<Co
   'subscribe-push': [{ kind: 'subscribe-push', id: 'ab', sealed: 'cd', hasContent: true }],
   'unsubscribe-push': [{ kind: 'unsubscribe-push', id: 'ab' }],
   'note-push': [{ kind: 'note-push', cursor: 40, ended: [{ id: 'ab', index: 30 }] }],
+  'purge-account': [{ kind: 'purge-account', account: 2 }],
+  'purge-group': [{ kind: 'purge-group', group: 'g:7' }],
   'note-hooks': [
     {
       kind: 'note-hooks',

@@ -15,6 +15,7 @@ import type { Files } from '../conversations/files.ts';
 import type { Hooks } from '../conversations/hooks.ts';
 import type { Imports } from '../conversations/imports.ts';
 import type { MemberPreferences } from '../conversations/preferences.ts';
+import type { Purges } from '../conversations/purges.ts';
 import type { Retention } from '../conversations/retention.ts';
 import type { Senders } from '../conversations/senders.ts';
 import type { Threads } from '../conversations/threads.ts';
@@ -60,6 +61,7 @@ export interface Tables {
   readonly hooks: Hooks;
   readonly push: PushSubscriptions;
   readonly retention: Retention;
+  readonly purges: Purges;
   readonly details: Details;
   readonly threads: Threads;
   readonly profiles: Profiles;

@@ -10,6 +10,7 @@ import { createReset } from './accounts/create-reset.ts';
 import { deleteAccount } from './accounts/delete-account.ts';
 import { enterGuest } from './accounts/enter-guest.ts';
 import { noteAttempts } from './accounts/note-attempts.ts';
+import { purgeAccount } from './accounts/purge-account.ts';
 import { register } from './accounts/register.ts';
 import { registerBearer } from './accounts/register-bearer.ts';
 import { rehash } from './accounts/rehash.ts';
@@ -41,6 +42,7 @@ import { joinByLink } from './groups/join-by-link.ts';
 import { joinGroup } from './groups/join-group.ts';
 import { leaveGroup } from './groups/leave-group.ts';
 import { openConversation } from './groups/open-conversation.ts';
+import { purgeGroup } from './groups/purge-group.ts';
 import { removeMember } from './groups/remove-member.ts';
 import { renameGroup } from './groups/rename-group.ts';
 import { revokeGroupLinks } from './groups/revoke-group-links.ts';
@@ -93,6 +95,7 @@ const all = [
   ...[createGroupLink, revokeGroupLinks, joinByLink],
   ...[leaseUpload, cancelUpload, sendFile],
   ...[createHook, removeHook, resumeHook, postToHook, noteHooks, answerHook, pressButton],
+  ...[purgeAccount, purgeGroup],
   ...[subscribePush, unsubscribePush, notePush],
   ...[addMember, admitMember, createReset, resetPassword, enterIdentity],
   ...[setRole, setAccess, endSessions, removeAccount, noteSeen, noteAction, noteOutcome, importRecord],

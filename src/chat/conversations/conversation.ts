@@ -332,6 +332,10 @@ export function groupId(index: number): ConversationId {
   return `g:${index}`;
 }
 
+export function isGroupId(id: ConversationId): boolean {
+  return id.startsWith('g:');
+}
+
 export function creationIndexOf(group: ConversationId): number {
   return Number(group.slice('g:'.length));
 }

@@ -15,7 +15,12 @@ import {
   Lobby,
   lobbyId,
 } from './conversation.ts';
-import { type DirectBounds, DirectConversations, type Fronts } from './direct-conversations.ts';
+import {
+  type DeletedAccounts,
+  type DirectBounds,
+  DirectConversations,
+  type Fronts,
+} from './direct-conversations.ts';
 import { frozenGroups, frozenLobby } from './frozen-conversations.ts';
 import { Groups } from './groups.ts';
 import type { Members } from './members.ts';
@@ -49,10 +54,10 @@ export class Conversations {
     readonly conversation: DirectConversation;
   } | null = null;
 
-  constructor(changes: ChangeSet, fronts: Fronts, bounds: DirectBounds) {
+  constructor(changes: ChangeSet, fronts: Fronts, deleted: DeletedAccounts, bounds: DirectBounds) {
     this.#changes = changes;
     this.#fronts = fronts;
-    this.#direct = new DirectConversations(fronts, bounds);
+    this.#direct = new DirectConversations(fronts, deleted, bounds);
   }
 
   /** Read-only: groups change through this class, which records the changes. */
@@ -249,9 +254,10 @@ export class Conversations {
     );
   }
 
-  /** Removes an account from its direct conversations, and deletes those without members. */
-  leaveDirect(account: AccountId): void {
-    for (const other of this.partnersOf(account)) {
+  /** Removes an account from `count` of its direct conversations, and deletes those without members. Returns the other ends. */
+  leaveDirects(account: AccountId, count: number): readonly AccountId[] {
+    const partners = this.#own.takePartners(account, count);
+    for (const other of partners) {
       const conversation = this.knownDirect(account, other);
       if (conversation === undefined) continue;
       conversation.leave(account);
@@ -263,7 +269,14 @@ export class Conversations {
         this.#changes.dropStream(conversation.id);
       }
     }
-    this.#own.removeDirects(account);
+    return partners;
+  }
+
+  hasDirects(account: AccountId): boolean {
+    return this.#own.hasPartners(account);
+  }
+
+  leaveLobby(account: AccountId): void {
     this.#lobby.leave(this.#changes, account);
   }
 

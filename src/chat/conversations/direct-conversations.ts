@@ -4,7 +4,7 @@ import { PackedMap } from '../../base/packed-map.ts';
 import { decodeConversation } from '../rows/row-codec.ts';
 import type { FrozenDirects } from '../vocabulary/frozen-state.ts';
 import type { RetentionData } from '../vocabulary/retention-types.ts';
-import type { ConversationId } from '../vocabulary/types.ts';
+import type { AccountId, ConversationId } from '../vocabulary/types.ts';
 import type { DirectView } from '../vocabulary/view.ts';
 import { DirectConversation } from './conversation.ts';
 import { LiveDirect } from './live-direct.ts';
@@ -21,7 +21,13 @@ export interface Fronts {
   get(id: ConversationId): Pick<RetentionData, 'firstSequence'> | undefined;
 }
 
+/** Those that are still in the rows of some conversations. */
+export interface DeletedAccounts {
+  has(account: AccountId): boolean;
+}
+
 export class DirectConversations {
+  readonly deleted: DeletedAccounts;
   readonly #fronts: Fronts;
   readonly #mostOpen: number;
   /** All conversations. The rows of open ones are outdated. */
@@ -30,7 +36,8 @@ export class DirectConversations {
   readonly #open = new Map<ConversationId, DirectConversation>();
   #version = 0;
 
-  constructor(fronts: Fronts, { openDirects }: DirectBounds) {
+  constructor(fronts: Fronts, deleted: DeletedAccounts, { openDirects }: DirectBounds) {
+    this.deleted = deleted;
     this.#fronts = fronts;
     this.#mostOpen = openDirects;
   }

@@ -127,8 +127,12 @@ export class Files implements FilesView {
     this.cancel(reference.owner, reference.manifest);
   }
 
-  dropConversation(conversation: ConversationId): void {
-    this.releaseBelow(conversation, Number.POSITIVE_INFINITY);
+  /** Deletes the first `count` references of a conversation. True if it has more. */
+  releaseOldest(conversation: ConversationId, count: number): boolean {
+    const kept = this.#index.idsIn(conversation)[count];
+    const firstKept = kept === undefined ? undefined : this.file(kept);
+    this.releaseBelow(conversation, firstKept?.sequence ?? Number.POSITIVE_INFINITY);
+    return firstKept !== undefined;
   }
 
   /** Deletes the reference of a deleted message, if it has one. */

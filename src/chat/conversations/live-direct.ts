@@ -4,12 +4,13 @@ import { DirectConversation } from './conversation.ts';
 
 interface Source {
   readonly version: number;
+  readonly deleted: { has(account: AccountId): boolean };
   peek(id: ConversationId): DirectConversation | undefined;
 }
 
 /**
  * Shows the current state of a direct conversation, also to a reader that keeps it while entries are applied. It decodes nothing until it is
- * read. A deleted conversation has no members and no messages.
+ * read. A deleted conversation has no members and no messages, and a deleted account is no member even before it is purged.
  */
 export class LiveDirect implements DirectView {
   readonly kind = 'direct';
@@ -36,15 +37,15 @@ export class LiveDirect implements DirectView {
   }
 
   get members(): readonly AccountId[] {
-    return this.#current().members;
+    return this.#current().members.filter((account) => !this.#source.deleted.has(account));
   }
 
   includes(account: AccountId): boolean {
-    return this.#current().includes(account);
+    return this.membership(account) !== undefined;
   }
 
   membership(account: AccountId): MembershipData | undefined {
-    return this.#current().membership(account);
+    return this.#source.deleted.has(account) ? undefined : this.#current().membership(account);
   }
 
   delivered(account: AccountId): number {

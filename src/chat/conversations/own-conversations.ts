@@ -40,7 +40,12 @@ export class OwnConversations {
     for (const { account } of members) this.#directs.add(account, account === a ? b : a);
   }
 
-  removeDirects(account: AccountId): void {
-    this.#directs.delete(account);
+  hasPartners(account: AccountId): boolean {
+    return this.#directs.has(account);
+  }
+
+  /** Removes and returns `count` of them. Every node takes the same ones, although their order differs. */
+  takePartners(account: AccountId, count: number): readonly AccountId[] {
+    return this.#directs.takeLargest(account, count);
   }
 }

@@ -84,15 +84,16 @@ export class Threads implements ThreadsView {
     };
   }
 
-  followedBy(account: AccountId): readonly Thread[] {
+  *followedBy(account: AccountId): Generator<Thread, undefined> {
     const prefix = `${account}/`;
-    const threads: Thread[] = [];
-    for (const key of Array.from(this.#followed.entries(prefix), ([key]) => key)) {
+    for (let from = prefix; ;) {
+      const [[key] = []] = this.#followed.entries(prefix, from);
+      if (key === undefined) return;
+      from = `${key}\0`;
       const thread = this.#threads.get(key.slice(prefix.length));
-      if (thread === undefined) this.#followed.delete(key);
-      else threads.push(thread);
+      if (thread?.followers.some((follower) => follower.account === account)) yield thread;
+      else this.#removeOutdated(account, key);
     }
-    return threads;
   }
 
   /** Adds the conversation's newest message to the thread of `root`, which is not itself a reply in a thread. */
@@ -126,9 +127,14 @@ export class Threads implements ThreadsView {
     else this.#followed.set(key, noValue);
   }
 
-  removeFollower(account: AccountId): void {
-    for (const { conversation, root } of this.followedBy(account))
+  /** Removes the account from its first `count` threads. True if it follows more. */
+  removeFollower(account: AccountId, count: number): boolean {
+    let left = count;
+    for (const { conversation, root } of this.followedBy(account)) {
+      if (left-- === 0) return true;
       this.follow(conversation, root, account, null);
+    }
+    return false;
   }
 
   /** Deletes the thread of a message that no longer exists, if it has one. */
@@ -161,6 +167,14 @@ export class Threads implements ThreadsView {
     this.#threads.clear();
     this.#replies = new ThreadReplies();
     this.#followed = new PackedMap();
+  }
+
+  /** Removes the other keys of a deleted conversation too, without visiting them. */
+  #removeOutdated(account: AccountId, key: string): void {
+    const idPrefix = key.slice(key.indexOf('/') + 1, key.lastIndexOf('/') + 1);
+    const [other] = this.#threads.values(idPrefix);
+    if (other === undefined) this.#followed.deleteAll(followedKey(account, idPrefix));
+    else this.#followed.delete(key);
   }
 }
 

@@ -76,6 +76,8 @@ export const rowPrefix = {
   devices: 'D/',
   /** `M/<conversation>/<account>` */
   preferences: 'M/',
+  accountPurge: 'X/',
+  groupPurge: 'Y/',
 } as const;
 
 /**

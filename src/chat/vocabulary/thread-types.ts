@@ -11,7 +11,7 @@ export interface Thread {
   readonly lastMs: number;
   /** The first few who replied. */
   readonly authors: readonly AccountId[];
-  /** `read`: sequence of the last reply that the account has read. */
+  /** `read`: sequence of the last reply that the account has read. Includes deleted accounts until they are purged. */
   readonly followers: readonly { readonly account: AccountId; readonly read: number }[];
 }
 
@@ -23,6 +23,6 @@ export interface ThreadsView {
   readBy(conversation: ConversationId, root: number, account: AccountId): number | undefined;
   /** Number of replies, in all threads of the conversation, above the sequence. */
   repliesAfter(conversation: ConversationId, sequence: number): number;
-  /** Unordered. Includes threads of groups that the account has left. */
-  followedBy(account: AccountId): Iterable<Thread>;
+  /** Unordered. Includes threads of groups that the account has left. A bot can follow all threads: read them over several turns. */
+  followedBy(account: AccountId): Generator<Thread, undefined>;
 }

@@ -119,6 +119,12 @@ export interface ChatView {
   readonly profiles: ProfilesView;
   readonly preferences: PreferencesView;
   readonly push: PushView;
+  readonly purges: PurgesView;
+}
+
+export interface PurgesView {
+  /** Any account or group whose deletion needs another entry. */
+  next(): { readonly account: AccountId } | { readonly group: ConversationId } | undefined;
 }
 
 export interface LastLogin {

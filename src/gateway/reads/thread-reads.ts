@@ -1,7 +1,9 @@
 /** Threads and pins as one account may see them. Call these after a read barrier; they fail with `CodedError`. */
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { sliceItems } from '../../base/slices.ts';
 import { firstAbove } from '../../base/sorted.ts';
+import type { TurnBudget } from '../../base/turn-budget.ts';
 import type { Thread } from '../../chat/vocabulary/thread-types.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
@@ -14,10 +16,12 @@ type ThreadsRequest = Extract<ReadRequest, { op: 'threads' }>;
 export class ThreadReads {
   readonly #view: ChatView;
   readonly #history: HistoryReader;
+  readonly #budget: TurnBudget;
 
-  constructor(view: ChatView, history: HistoryReader) {
+  constructor(view: ChatView, history: HistoryReader, budget: TurnBudget) {
     this.#view = view;
     this.#history = history;
+    this.#budget = budget;
   }
 
   async pins(account: AccountId, conversation: string): Promise<readonly MessageEntry[]> {
@@ -40,33 +44,60 @@ export class ThreadReads {
     return await this.#history.pick(id, all.filter((each) => each > after).slice(0, limit));
   }
 
-  /** The last answered first. */
-  followed(account: AccountId, request: ThreadsRequest): readonly Thread[] {
-    const view = this.#view;
-    const { limit = limits.historyDefaultMessages } = request;
-    const readable = this.#followedBy(account, request).filter(({ conversation }) =>
-      view.conversation(conversation)?.includes(account),
-    );
-    return readable.sort((a, b) => b.lastMs - a.lastMs || b.root - a.root).slice(0, limit);
-  }
-
-  async entriesOf(account: AccountId, followed: readonly Thread[]): Promise<readonly ThreadEntry[]> {
+  /** The last answered first. `owner` shares the time of a turn with other owners. */
+  async followed(
+    owner: object,
+    account: AccountId,
+    request: ThreadsRequest,
+  ): Promise<readonly ThreadEntry[]> {
+    const { conversation, sequence: root, limit = limits.historyDefaultMessages } = request;
+    if (conversation !== undefined && root !== undefined)
+      return await this.#entryOf(account, { conversation, root });
+    if ((conversation ?? root) !== undefined)
+      throw new CodedError('BAD_REQUEST', 'conversation and sequence come together');
     const entries: ThreadEntry[] = [];
-    for (const { conversation, root: sequence, replies, followers } of followed) {
-      const read = followers.find((follower) => follower.account === account)?.read ?? 0;
-      const unread = replies.length - firstAbove(replies, (reply) => reply > read);
-      for (const root of await this.#history.pick(conversation, [sequence]))
-        entries.push({ root, read, unread });
-    }
+    for (const thread of await this.#newest(owner, account, limit))
+      entries.push(...(await this.#entryOf(account, thread)));
     return entries;
   }
 
-  #followedBy(account: AccountId, { conversation, sequence }: ThreadsRequest): readonly Thread[] {
-    const { threads } = this.#view;
-    if (conversation === undefined && sequence === undefined) return [...threads.followedBy(account)];
-    if (conversation === undefined || sequence === undefined)
-      throw new CodedError('BAD_REQUEST', 'conversation and sequence come together');
-    const thread = this.#view.conversation(conversation) && threads.of(conversation, sequence);
-    return thread?.followers.some((follower) => follower.account === account) ? [thread] : [];
+  async #newest(owner: object, account: AccountId, limit: number): Promise<readonly Thread[]> {
+    const followed = this.#view.threads.followedBy(account);
+    let newest: Thread[] = [];
+    const readSlice = (): boolean => {
+      const last = newest[limit - 1];
+      let left = sliceItems;
+      for (; left > 0; left--) {
+        const { value: thread } = followed.next();
+        if (thread === undefined) break;
+        const isNewer = last === undefined || newestFirst(thread, last) < 0;
+        if (isNewer && this.#mayRead(account, thread.conversation)) newest.push(thread);
+      }
+      newest = newest.sort(newestFirst).slice(0, limit);
+      return left === 0;
+    };
+    while (await this.#budget.run(owner, readSlice));
+    return newest;
   }
+
+  /** Reads the thread as it is now. Empty unless the account follows it and may read it. */
+  async #entryOf(
+    account: AccountId,
+    { conversation, root }: Pick<Thread, 'conversation' | 'root'>,
+  ): Promise<readonly ThreadEntry[]> {
+    const { threads } = this.#view;
+    const thread = this.#mayRead(account, conversation) ? threads.of(conversation, root) : undefined;
+    const read = thread && threads.readBy(conversation, root, account);
+    if (thread === undefined || read === undefined) return [];
+    const unread = thread.replies.length - firstAbove(thread.replies, (reply) => reply > read);
+    return (await this.#history.pick(conversation, [root])).map((root) => ({ root, read, unread }));
+  }
+
+  #mayRead(account: AccountId, conversation: string): boolean {
+    return this.#view.conversation(conversation)?.includes(account) === true;
+  }
+}
+
+function newestFirst(a: Thread, b: Thread): number {
+  return b.lastMs - a.lastMs || b.root - a.root;
 }

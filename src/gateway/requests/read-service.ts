@@ -65,10 +65,10 @@ export class ReadService {
     this.#options = options;
     this.#reads = new ConversationReads(view, presence);
     this.#people = new PeopleReads(view);
-    this.#threads = new ThreadReads(view, history);
     this.#search = new MessageSearch(view, history, search);
     this.#pager = new ListPager(new TurnQueue(options.clock));
     this.#budget = new TurnBudget(options.clock, turnBudgetMs);
+    this.#threads = new ThreadReads(view, history, this.#budget);
     this.#mentions = new MentionIndex(view, history, this.#budget);
   }
 
@@ -188,10 +188,8 @@ export class ReadService {
         return { op: 'pins', messages: await this.#threads.pins(account, request.conversation) };
       case 'thread':
         return { op: 'thread', messages: await this.#threads.thread(account, request) };
-      case 'threads': {
-        const followed = await this.#budget.run(context, () => this.#threads.followed(account, request));
-        return { op: 'threads', threads: await this.#threads.entriesOf(account, followed) };
-      }
+      case 'threads':
+        return { op: 'threads', threads: await this.#threads.followed(context, account, request) };
       case 'unread-mention': {
         const conversation = history.byId(account, request.conversation);
         return { op: 'unread-mention', sequence: await this.#mentions.newestUnread(account, conversation) };

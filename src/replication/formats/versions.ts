@@ -33,11 +33,11 @@ export interface Formats {
 
 const identical: Translation = { down: (bytes) => bytes, up: (bytes) => bytes };
 
-/** Versions 3 to 8 changed only commands and stored data (docs/upgrades.md). */
+/** Versions 3 to 9 changed only commands and stored data (docs/upgrades.md). */
 const sameFrames: FormatStep = { frames: identical, requests: identical, answers: () => identical };
 
 /** The versions that this program supports. */
-export const formats: Formats = { newest: 8, oldest: 2, before: sameFrames };
+export const formats: Formats = { newest: 9, oldest: 2, before: sameFrames };
 
 export function rangeOf({ newest, before, oldest = newest - 1 }: Formats): VersionRange {
   return { newest, oldest: before === null ? newest : oldest };

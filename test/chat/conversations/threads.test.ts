@@ -63,9 +63,9 @@ t.test(
       }
       const names = (all: readonly Pick<Reply, 'conversation' | 'root'>[]) =>
         [...new Set(all.map(({ conversation, root }) => `${conversation} ${root}`))].sort();
-      each.removeFollower(1);
-      t.strictSame(each.followedBy(1), []);
-      t.strictSame(names(each.followedBy(12)), names(replies.filter(({ from }) => from === 12)));
+      t.equal(each.removeFollower(1, Number.POSITIVE_INFINITY), false);
+      t.strictSame([...each.followedBy(1)], []);
+      t.strictSame(names([...each.followedBy(12)]), names(replies.filter(({ from }) => from === 12)));
     }
   },
 );

@@ -8,6 +8,7 @@ import { accept, type Context, reject } from '../context.ts';
 import { endMembership } from '../groups/group-rights.ts';
 import { endSession } from '../sessions/end-session.ts';
 import { endTokensOf } from '../tokens/revoke-token.ts';
+import { purgeSomeOfAccount } from './purge-account.ts';
 
 /** Guests use it to log out. */
 export const deleteAccount = command({
@@ -36,20 +37,15 @@ export function removeAccount(context: Context): void {
   }
   endTokensOf(context, actor.id);
   tables.files.cancelAll(actor.id);
-  const own = [...tables.conversations.of(actor.id)];
   // Events must come in the same order on a restored node.
-  own.sort((a, b) => (a.id < b.id ? -1 : 1));
-  for (const conversation of own) {
-    if (conversation.kind === 'group') endMembership(context, conversation, actor, 'deleted');
-    else tables.senders.forgetConversation(conversation.id);
-    tables.preferences.remove(actor.id, conversation.id);
-  }
+  for (const group of tables.conversations.groupsOf(actor.id).toSorted((a, b) => (a.id < b.id ? -1 : 1)))
+    endMembership(context, group, actor, 'deleted');
+  tables.conversations.leaveLobby(actor.id);
   tables.preferences.remove(actor.id, tables.conversations.lobby.id);
-  tables.threads.removeFollower(actor.id);
+  purgeSomeOfAccount(tables, actor.id, context.entry.format);
   tables.profiles.remove(actor.id);
   tables.push.removeOf(actor.id);
   tables.hooks.removeOf(actor.id);
-  tables.conversations.leaveDirect(actor.id);
   tables.senders.remove(actor.id);
   tables.leases.delete(actor.id);
   tables.lastLogins.delete(actor.id);

@@ -3,7 +3,7 @@ import { command } from '../command.ts';
 import { accept, reject } from '../context.ts';
 import { ownedGroup } from './group-rights.ts';
 
-/** Deletes the group with its messages. Its cost grows with the group's members and files. */
+/** Deletes the group with its messages. Its cost grows with the group's members. */
 export const deleteGroup = command({
   kind: 'delete-group',
   tag: 18,

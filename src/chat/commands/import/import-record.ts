@@ -112,7 +112,7 @@ function importDeletedAccount({ tables, entry }: Context, { uuid }: RecordOf<'de
 
 /** A deleted account is restored under its old id, with its messages and conversations. */
 function importAccount(context: Context, record: RecordOf<'account'>): Result {
-  const { accounts, senders, tombstones } = context.tables;
+  const { accounts, purges, senders, tombstones } = context.tables;
   const { accountKind, sent, name, uuid, displayName, email, passwordHash, createdMs } = record;
   const { index, format } = context.entry;
   const known = accounts.byName(name);
@@ -132,6 +132,8 @@ function importAccount(context: Context, record: RecordOf<'account'>): Result {
   const kept = { name, uuid, displayName, email, passwordHash, createdMs };
   const account: Account = { id, kind: accountKind, credential, ...kept };
   accounts.add(account);
+  // It keeps the conversations and threads from which it was not removed yet.
+  purges.accounts.delete(id);
   senders.startAt(id, sent);
   context.emit({ kind: 'account-registered', account: id, name });
   return imported(id, null);
