@@ -12,6 +12,7 @@ import { chromiumPath, lacksChromium } from '../test/harness/chromium.ts';
 import type { RealCluster, RealClusterOptions } from '../test/harness/real-cluster.ts';
 import { measureAbsence } from './support/bench/absence.ts';
 import { BareFanOut } from './support/bench/bare-fan-out.ts';
+import { measureBot } from './support/bench/bot.ts';
 import { compare, comparisonTable } from './support/bench/comparison.ts';
 import { comparisonPicture } from './support/bench/comparison-picture.ts';
 import { conclaveTarget } from './support/bench/conclave-target.ts';
@@ -59,6 +60,7 @@ const { numbers, json, mode, picture, text, conversations, hasProfiles, crowd, c
       people: args.integer('people', 50, 10_000) ?? 0,
       flood: args.integer('flood', 4, 10_000) ?? 0,
       push: args.integer('push', 50, 10_000) ?? 0,
+      bot: args.integer('bot', 2, 100_000) ?? 0,
       growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
       files: args.integer('files', 0, 1_000_000) ?? 0,
       sessions: args.integer('sessions', 1, limits.sessions) ?? 0,
@@ -88,6 +90,7 @@ function modeOf(args: Arguments): () => Promise<number> {
     growth: growthOnly,
     flood: floodOnly,
     push: pushOnly,
+    bot: botOnly,
     idle: idleOnly,
     scroll: scrollOnly,
     absence: absenceOnly,
@@ -250,6 +253,10 @@ async function floodOnly(): Promise<number> {
 
 async function pushOnly(): Promise<number> {
   return printFacts(await onCluster((cluster) => measurePush(cluster, numbers.push), { tls: true }));
+}
+
+async function botOnly(): Promise<number> {
+  return printFacts(await onCluster((cluster) => measureBot(cluster, numbers.bot)));
 }
 
 function printFacts(figures: object): number {

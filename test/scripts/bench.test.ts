@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { deflateSync } from 'node:zlib';
 import t from 'tap';
 import { BareFanOut, openDriver as openBareFanOut } from '../../scripts/support/bench/bare-fan-out.ts';
+import { measureBot } from '../../scripts/support/bench/bot.ts';
 import { compare, comparisonTable, medianRows } from '../../scripts/support/bench/comparison.ts';
 import { comparisonPicture } from '../../scripts/support/bench/comparison-picture.ts';
 import { conclaveTarget } from '../../scripts/support/bench/conclave-target.ts';
@@ -110,6 +111,12 @@ t.test('bench: a populated cluster has its people, messages and files, and takes
       pauseByUploadMs: Number,
       pauseByBackupMs: Number,
     });
+});
+
+t.test('bench: measures the pauses by a bot', async (t) => {
+  const cluster = await RealCluster.start({ label: 'bot', nodes: 1 });
+  t.teardown(() => cluster.dispose());
+  t.match(await measureBot(cluster, 600), { pauseByThreadsMs: Number, pauseByDeletionMs: Number });
 });
 
 t.test('bench: a page and a client of a crowd get each message of their group once', async (t) => {

@@ -46,6 +46,7 @@ export const program: Program = {
     { name: 'groups', value: 'G', help: 'with --growth or --people: groups of each account (default 1)' },
     { name: 'flood', value: 'P', help: 'instead: longest delays while a bot floods a group of P people' },
     { name: 'push', value: 'P', help: 'instead: Web Push to P people, also through kills of the leader' },
+    { name: 'bot', value: 'P', help: 'instead: pauses by a bot with P direct conversations and P threads' },
     { name: 'idle', help: 'instead: start of a node, and memory and CPU time while nobody uses it' },
     { name: 'scroll', value: 'M', help: 'in a browser: scroll through a conversation of M messages' },
     { name: 'absence', value: 'M', help: 'in a browser: log in over a slow link after missing M messages' },

@@ -48,6 +48,8 @@ export interface PopulationSize {
   readonly files?: number;
   /** Direct conversations of each account, with one message each; an even number, default 0. */
   readonly directsEach?: number;
+  /** The first person has a direct conversation with each of the others, and as many threads in the lobby. */
+  readonly hasBot?: boolean;
   readonly hasDisplayNames?: boolean;
   /** Each account has an e-mail address and a status, and logins are through an identity provider. */
   readonly hasProfiles?: boolean;
@@ -78,6 +80,7 @@ export async function populate(cluster: RealCluster, size: PopulationSize): Prom
     accountProposals(machine, size, people),
     messageProposals(machine, size),
     directProposals(machine, size),
+    botProposals(machine, size),
     fileProposals(machine, size, cluster),
     lastProposals(size, people),
   ]);
@@ -201,6 +204,21 @@ function* directProposals(
         command: { kind: 'send', to, body, replyTo: null, wantsReceipt: false },
       };
     }
+  }
+}
+
+function* botProposals(machine: ChatMachine, { accounts, hasBot }: PopulationSize): Iterable<Proposal> {
+  if (hasBot !== true) return;
+  const actor = { account: accountOf(machine, 0).id, session: null };
+  const hello = { kind: 'send', body: { kind: 'text', text: 'hello' }, wantsReceipt: false } as const;
+  const thread = { rootAuthor: actor.account, mentioned: [] };
+  for (let at = 1; at < accounts; at++) {
+    const commands = [
+      { ...hello, to: nameOf(at), replyTo: null },
+      { ...hello, to: '#lobby', replyTo: null },
+      { ...hello, to: '#lobby', replyTo: 2 * at - 1, thread },
+    ];
+    for (const command of commands) yield { numbering: null, actor, command };
   }
 }
 
