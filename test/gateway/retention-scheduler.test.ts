@@ -125,7 +125,7 @@ t.test('retention: a history whose next pages expire continues behind them', asy
   world.cluster.aheadMs += ageMs;
   const request = { op: 'history', with: group, after: 0, limit: 1_000 } as const;
   const ends: (number | undefined)[] = [];
-  for await (const page of new HistoryReader(world.ports).pages(world.accounts[0] ?? 0, request)) {
+  for await (const page of await new HistoryReader(world.ports).pages(world.accounts[0] ?? 0, request)) {
     if (ends.push(page.at(-1)?.sequence) === 1) retain(world, id);
   }
   t.same(ends, [64, 300]);

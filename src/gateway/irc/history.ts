@@ -58,9 +58,13 @@ export async function lastSentBy(
   wallMs: number,
 ): Promise<number> {
   const address = kind === 'lobby' ? groupMark + lobbyName : id;
-  const { value: page } = await service.history
-    .pages(account, { op: 'history', with: address, since: wallMs + 1, limit: 1 })
-    .next();
+  const pages = await service.history.pages(account, {
+    op: 'history',
+    with: address,
+    since: wallMs + 1,
+    limit: 1,
+  });
+  const { value: page } = await pages.next();
   const later = page?.[0];
   return later === undefined ? lastSequence : later.sequence - 1;
 }

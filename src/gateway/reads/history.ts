@@ -4,6 +4,7 @@ import { groupNameIn, lobbyName } from '../../base/addresses.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { inSlices } from '../../base/slices.ts';
 import { TurnQueue } from '../../base/turn-queue.ts';
 import { decodeMessage } from '../../chat/codecs/message-codec.ts';
 import { lobbyId } from '../../chat/conversations/conversation.ts';
@@ -35,6 +36,7 @@ export class HistoryReader {
   readonly #view: ChatView;
   readonly #store: Pick<StateStore, 'readStream'>;
   readonly #present: PresentPorts;
+  readonly #clock: Clock;
   readonly #turns: TurnQueue;
 
   constructor({ view, store, clock }: HistoryOptions) {
@@ -42,12 +44,13 @@ export class HistoryReader {
     this.#store = store;
     const pause = (): Promise<void> => new Promise((resolve) => clock.after(pauseMs, resolve));
     this.#present = { view, store, pause };
+    this.#clock = clock;
     this.#turns = new TurnQueue(clock);
   }
 
   /** Oldest first; at most as many as fit one frame. Call it after a read barrier. */
   async read(account: AccountId, request: HistoryRequest): Promise<readonly MessageEntry[]> {
-    const range = await this.#range(this.conversation(account, request.with), request);
+    const range = await this.#range(await this.conversation(account, request.with), request);
     const fromStart = isAscending(request);
     const kept: MessageEntry[] = [];
     let bytes = 0;
@@ -64,9 +67,12 @@ export class HistoryReader {
     return fromStart ? kept : kept.reverse();
   }
 
-  /** The same messages, ascending, one page at a time. Throws `CodedError` at once when the account may not read them. */
-  pages(account: AccountId, request: HistoryRequest): AsyncGenerator<readonly MessageEntry[], void, void> {
-    return this.#pagesOf(this.conversation(account, request.with), request);
+  /** The same messages, ascending, one page at a time. Rejects with `CodedError` when the account may not read them. */
+  async pages(
+    account: AccountId,
+    request: HistoryRequest,
+  ): Promise<AsyncGenerator<readonly MessageEntry[], void, void>> {
+    return this.#pagesOf(await this.conversation(account, request.with), request);
   }
 
   async *#pagesOf(
@@ -111,14 +117,14 @@ export class HistoryReader {
   }
 
   /**
-   * Null when the conversation is possible but has no messages yet. Throws `CodedError` when it cannot exist or the account may not read
-   * it; a closed group looks nonexistent to others.
+   * Null when the conversation is possible but has no messages yet. Rejects with `CodedError` when it cannot exist or the account may not
+   * read it; a closed group looks nonexistent to others.
    */
-  conversation(account: AccountId, address: string): ConversationView | null {
+  async conversation(account: AccountId, address: string): Promise<ConversationView | null> {
     // Names have no colon, ids of conversations do.
     if (address.includes(':')) return this.byId(account, address);
     const groupName = groupNameIn(address);
-    if (address === deletedAccountName) return this.#newestWithDeleted(account);
+    if (address === deletedAccountName) return await this.#newestWithDeleted(account);
     if (groupName === null) {
       const other = this.#view.accountByName(address);
       if (other === undefined) throw new CodedError('UNKNOWN_USER');
@@ -131,14 +137,17 @@ export class HistoryReader {
   }
 
   /** Deleted accounts have no name, and the line dialects show no conversation ids. */
-  #newestWithDeleted(account: AccountId): ConversationView {
+  async #newestWithDeleted(account: AccountId): Promise<ConversationView> {
     let newest: ConversationView | null = null;
-    for (const conversation of this.#view.conversationsOf(account)) {
-      const isOlder = newest !== null && newest.lastIndex > conversation.lastIndex;
-      if (!isOlder && isWithDeleted(conversation, account)) newest = conversation;
+    for await (const slice of inSlices(this.#view.conversationsOf(account), this.#clock)) {
+      for (const conversation of slice) {
+        const isOlder = newest !== null && newest.lastIndex > conversation.lastIndex;
+        if (!isOlder && isWithDeleted(conversation, account)) newest = conversation;
+      }
     }
     if (newest === null) throw new CodedError('UNKNOWN_USER');
-    return newest;
+    // The account itself may have been deleted meanwhile.
+    return this.byId(account, newest.id);
   }
 
   /** Throws `CodedError` unless the account is a member. */

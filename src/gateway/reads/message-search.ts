@@ -44,7 +44,7 @@ export class MessageSearch {
     if (!hasFilter && words.wanted.length === 0) {
       throw new CodedError('BAD_REQUEST', 'The text contains no word to search for.');
     }
-    const conversations = this.#readable(account, request.with);
+    const conversations = await this.#readable(account, request.with);
     const { limit = limits.findDefaultMessages, before = null } = request;
     const question = { account, conversations, words, from, period, hasFile, before, limit };
     const { hits, complete } = await this.#search.find(question);
@@ -60,9 +60,9 @@ export class MessageSearch {
     return account.id;
   }
 
-  #readable(account: AccountId, address: string | undefined): readonly ConversationView[] {
+  async #readable(account: AccountId, address: string | undefined): Promise<readonly ConversationView[]> {
     if (address === undefined) return this.#view.conversationsOf(account);
-    const one = this.#history.conversation(account, address);
+    const one = await this.#history.conversation(account, address);
     return one === null ? [] : [one];
   }
 

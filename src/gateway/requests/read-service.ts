@@ -168,7 +168,7 @@ export class ReadService {
         return { op: 'watch', on, ...(contacts && { contacts }), ...(contacts && direct && { direct }) };
       }
       case 'typing': {
-        const conversation = history.conversation(account, request.with);
+        const conversation = await history.conversation(account, request.with);
         if (conversation !== null) this.#options.watchers.typing(account, conversation.id);
         return { op: 'typing' };
       }

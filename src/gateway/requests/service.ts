@@ -188,7 +188,7 @@ export class Service {
       await waitForSlot?.();
       // Entries applied meanwhile may have ended the session or deleted the account.
       if (context.identity === null) return rejection('AUTH_REQUIRED');
-      return this.history.pages(context.identity.account, request);
+      return await this.history.pages(context.identity.account, request);
     } catch (error) {
       return this.#failed(error, context, request, null);
     }

@@ -1,8 +1,12 @@
-/** Lists without pages, asked for by many at once. */
+/** Reads without pages, which must leave time for other work. */
 import t from 'tap';
+import { sliceItems } from '../../../src/base/slices.ts';
 import { ConnectionContext } from '../../../src/gateway/connections/context.ts';
+import { HistoryReader } from '../../../src/gateway/reads/history.ts';
 import { ReadService, type ReadServiceOptions } from '../../../src/gateway/requests/read-service.ts';
-import { World } from '../../chat/support/world.ts';
+import { deletedAccountName } from '../../../src/protocol/requests.ts';
+import { textTo, World } from '../../chat/support/world.ts';
+import { storeOf } from '../../harness/transfer.ts';
 import { TurnClock } from '../../harness/turn-clock.ts';
 import { settle } from '../../harness/virtual-clock.ts';
 
@@ -30,4 +34,21 @@ t.test('whole lists: they are spread over turns, and one connection does not sta
     while (clock.timers > 0) await clock.turn();
     t.strictSame([answered.length, answered.indexOf(other)], [51, 2], op);
   }
+});
+
+t.test('deleted account: its newest conversation is found among thousands, over several turns', async (t) => {
+  const world = new World();
+  const bot = world.register('bot');
+  const people = Array.from({ length: 3 * sliceItems }, (_, at) => world.register(`p${at}`));
+  for (const at of people.keys()) world.raw(textTo(`p${at}`, 'hello'), bot);
+  world.raw(textTo('p1500', 'again'), bot);
+  for (const at of [5, 1_500, 2_999]) world.raw({ kind: 'delete-account', name: `p${at}` }, people[at]);
+  const clock = new TurnClock(0);
+  const history = new HistoryReader({ view: world.machine, store: storeOf(world), clock });
+  const finding = history.conversation(bot, deletedAccountName);
+  await settle();
+  let turns = 0;
+  for (; clock.timers > 0; turns++) await clock.turn();
+  t.equal((await finding)?.id, world.machine.directConversation(bot, people[1_500] ?? 0));
+  t.equal(turns, 3);
 });

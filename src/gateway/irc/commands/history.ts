@@ -39,7 +39,7 @@ export const historyCommands: Commands = {
       if (subcommand === 'TARGETS') return listTargets(user, params, limit);
       const { network, output, account } = user;
       const [target = '', ...references] = params;
-      const conversation = findConversation(user, target);
+      const conversation = await findConversation(user, target);
       if (conversation === undefined)
         throw new Failure('INVALID_TARGET', 'You are in no such conversation.', [subcommand, target]);
       const messages =
@@ -63,7 +63,7 @@ export const historyCommands: Commands = {
     async run(user, { params: [target = '', timestamp] }) {
       const { network, output, account } = user;
       const wallMs = timestamp === undefined ? null : requireTimestamp(timestamp, target);
-      const conversation = findConversation(user, target) ?? null;
+      const conversation = (await findConversation(user, target)) ?? null;
       if (conversation === null) return output.reply(markerLine(output, target, null));
       if (wallMs !== null) await user.markers.advance(conversation, wallMs);
       output.reply(

@@ -81,7 +81,7 @@ export const messageCommands: Commands = {
     knowsFail: true,
     readsState: true,
     async run(user, { params: [target = '', msgid = '', reason] }) {
-      const conversation = findConversation(user, target);
+      const conversation = await findConversation(user, target);
       if (conversation === undefined)
         throw new Failure('INVALID_TARGET', 'You are in no such conversation.', [target]);
       const unknown = new Failure('UNKNOWN_MSGID', errorTable.UNKNOWN_MESSAGE.text, [target, msgid]);
@@ -137,8 +137,10 @@ async function requireRecipient(user: User, target: string): Promise<Conversatio
   if (foldName(target) === 'nickserv')
     throw new NumericError('noSuchNick', [target], 'There is no NickServ; log in with SASL');
   if (isLobby(target) && !user.channels.isInLobby) throw new NumericError('cannotSend', [target]);
-  if (findConversation(user, target) === undefined) await passBarrier(user.network);
-  const conversation = findConversation(user, target);
+  const known = await findConversation(user, target);
+  if (known !== undefined) return known;
+  await passBarrier(user.network);
+  const conversation = await findConversation(user, target);
   if (conversation !== undefined) return conversation;
   if (!isGroupAddress(target)) throw new NumericError('noSuchNick', [target]);
   throw new NumericError(findGroup(user, target) === undefined ? 'noSuchChannel' : 'cannotSend', [target]);

@@ -54,14 +54,14 @@ export function requireMember(user: User, group: GroupView, nick: string): Accou
 }
 
 /** Null: it has no messages yet. Undefined: it cannot exist, or the user takes no part. */
-export function findConversation(
+export async function findConversation(
   { network, account }: User,
   target: string,
-): ConversationView | null | undefined {
+): Promise<ConversationView | null | undefined> {
   // The history reader would take it for an id.
   if (target.includes(':')) return undefined;
   try {
-    return network.service.history.conversation(account.id, preparedName(addressOfTarget(target)));
+    return await network.service.history.conversation(account.id, preparedName(addressOfTarget(target)));
   } catch (error) {
     if (error instanceof CodedError) return undefined;
     throw error;
