@@ -33,7 +33,10 @@ export async function measureBot(cluster: RealCluster, people: number) {
       }),
       pauseByConversationsMs: await pauseBy(() => succeed(bot.conversations())),
       pauseByThreadsMs: await pauseBy(() => succeed(bot.ask({ op: 'threads' }))),
-      pauseByDeletedMs: await pauseBy(() => bot.history(deletedAccountName)),
+      pauseByDeletedPartnerMs: await pauseBy(async () => {
+        const outcome = await bot.history(deletedAccountName);
+        assert(outcome.kind === 'rejection' && outcome.code === 'UNKNOWN_USER', 'nobody is deleted yet');
+      }),
       pauseByExportMs: await pauseBy(() => measureExport(cluster, id)),
       pauseByDeletionMs: await pauseBy(async () => {
         await succeed(bot.deleteAccount(botLogin.name));
