@@ -340,7 +340,7 @@ export class ChatMachine implements ChatView {
 
   /** Called when the messages of a conversation are deleted. */
   #dropConversation(conversation: ConversationId): void {
-    // An import can create a direct conversation again, under the same id.
+    // Files of a direct conversation cannot wait: an import can create it again, under the same id.
     if (isGroupId(conversation)) purgeSomeOfGroup(this.#tables, conversation, this.#format);
     else this.#tables.files.releaseBelow(conversation, Number.POSITIVE_INFINITY);
     this.#tables.amendments.drop(conversation);

@@ -16,7 +16,7 @@ export interface PurgerOptions {
 
 export class Purger {
   readonly #options: PurgerOptions;
-  /** Set until its proposal has an outcome. */
+  /** Stays set until the proposal that it starts has an outcome. */
   #timer: Timer | null = null;
   #isStopped = false;
 

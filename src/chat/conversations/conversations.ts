@@ -15,14 +15,10 @@ import {
   Lobby,
   lobbyId,
 } from './conversation.ts';
-import {
-  type DeletedAccounts,
-  type DirectBounds,
-  DirectConversations,
-  type Fronts,
-} from './direct-conversations.ts';
+import { type DirectBounds, DirectConversations, type Fronts } from './direct-conversations.ts';
 import { frozenGroups, frozenLobby } from './frozen-conversations.ts';
 import { Groups } from './groups.ts';
+import type { DeletedAccounts } from './live-direct.ts';
 import type { Members } from './members.ts';
 import { OwnConversations } from './own-conversations.ts';
 

@@ -4,10 +4,10 @@ import { PackedMap } from '../../base/packed-map.ts';
 import { decodeConversation } from '../rows/row-codec.ts';
 import type { FrozenDirects } from '../vocabulary/frozen-state.ts';
 import type { RetentionData } from '../vocabulary/retention-types.ts';
-import type { AccountId, ConversationId } from '../vocabulary/types.ts';
+import type { ConversationId } from '../vocabulary/types.ts';
 import type { DirectView } from '../vocabulary/view.ts';
 import { DirectConversation } from './conversation.ts';
-import { LiveDirect } from './live-direct.ts';
+import { type DeletedAccounts, LiveDirect } from './live-direct.ts';
 
 export interface DirectBounds {
   /** Conversations that stay objects between entries. It does not affect the state. */
@@ -19,11 +19,6 @@ export const defaultDirectBounds: DirectBounds = { openDirects: 4_096 };
 /** The first sequence of a conversation is in the row of its retention. */
 export interface Fronts {
   get(id: ConversationId): Pick<RetentionData, 'firstSequence'> | undefined;
-}
-
-/** Those that are still in the rows of some conversations. */
-export interface DeletedAccounts {
-  has(account: AccountId): boolean;
 }
 
 export class DirectConversations {

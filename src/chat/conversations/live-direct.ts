@@ -2,9 +2,14 @@ import type { AccountId, ConversationId, MembershipData } from '../vocabulary/ty
 import type { DirectView } from '../vocabulary/view.ts';
 import { DirectConversation } from './conversation.ts';
 
+/** Those that are still in the rows of some conversations. */
+export interface DeletedAccounts {
+  has(account: AccountId): boolean;
+}
+
 interface Source {
   readonly version: number;
-  readonly deleted: { has(account: AccountId): boolean };
+  readonly deleted: DeletedAccounts;
   peek(id: ConversationId): DirectConversation | undefined;
 }
 

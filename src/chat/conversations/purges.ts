@@ -9,7 +9,7 @@ import type { AccountId, ConversationId } from '../vocabulary/types.ts';
 import type { PurgesView } from '../vocabulary/view.ts';
 
 export interface PurgeBounds {
-  /** Direct conversations, threads and files that an entry visits for one account or group, of each kind. */
+  /** Applies separately to an account's direct conversations, to its threads, and to a group's files. */
   readonly purgedPerEntry: number;
 }
 

@@ -44,7 +44,7 @@ export class ThreadReads {
     return await this.#history.pick(id, all.filter((each) => each > after).slice(0, limit));
   }
 
-  /** The last answered first. `owner` shares the time of a turn with other owners. */
+  /** The last answered first. `owner`: the connection, which takes turns with others. */
   async followed(
     owner: object,
     account: AccountId,
