@@ -4,7 +4,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 import type { PurgesView } from '../chat/vocabulary/view.ts';
 import type { ProposeOwn } from './requests/replies.ts';
 
-/** After a proposal has failed, as without disk space. */
+/** Pause after a failed proposal, for example while the disks are full. */
 export const retryMs = 1_000;
 
 export interface PurgerOptions {

@@ -2,7 +2,7 @@ import type { AccountId, ConversationId, MembershipData } from '../vocabulary/ty
 import type { DirectView } from '../vocabulary/view.ts';
 import { DirectConversation } from './conversation.ts';
 
-/** Those that are still in the rows of some conversations. */
+/** Deleted accounts whose purge is not complete: the rows of some conversations still list them. */
 export interface DeletedAccounts {
   has(account: AccountId): boolean;
 }

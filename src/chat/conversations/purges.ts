@@ -15,6 +15,7 @@ export interface PurgeBounds {
 
 export const defaultPurgeBounds: PurgeBounds = { purgedPerEntry: 256 };
 
+/** The first format that deletes in several entries. */
 export const purgeFormat = 9;
 
 interface AccountPurge {
@@ -40,9 +41,9 @@ export const groupPurgeRow: RowType<ConversationId, GroupPurge> = rowType({
 });
 
 export class Purges implements PurgesView {
-  /** They are still in the rows of direct conversations or threads. */
+  /** Deleted accounts that are still in the rows of direct conversations or threads. */
   readonly accounts: Table<AccountId, AccountPurge>;
-  /** They still have references to files. */
+  /** Deleted groups that still have references to files. */
   readonly groups: Table<ConversationId, GroupPurge>;
   readonly #bounds: PurgeBounds;
 

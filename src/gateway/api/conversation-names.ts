@@ -2,7 +2,7 @@
 import { type Static, Type } from '@sinclair/typebox';
 import { groupMark, lobbyName } from '../../base/addresses.ts';
 import { CodedError } from '../../base/errors.ts';
-import { endsOf, lobbyId } from '../../chat/conversations/conversation.ts';
+import { endsOf, isGroupId, lobbyId } from '../../chat/conversations/conversation.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView } from '../../chat/vocabulary/view.ts';
 import { closed } from '../../protocol/operations/schemas.ts';
@@ -55,7 +55,5 @@ function idOf(view: View, account: AccountId, given: string): string {
 }
 
 function missing(given: string): CodedError {
-  return new CodedError(
-    given.startsWith('g:') || given.startsWith(groupMark) ? 'UNKNOWN_GROUP' : 'UNKNOWN_USER',
-  );
+  return new CodedError(isGroupId(given) || given.startsWith(groupMark) ? 'UNKNOWN_GROUP' : 'UNKNOWN_USER');
 }

@@ -7,7 +7,7 @@ import { limits } from '../../base/limits.ts';
 import { inSlices } from '../../base/slices.ts';
 import { TurnQueue } from '../../base/turn-queue.ts';
 import { decodeMessage } from '../../chat/codecs/message-codec.ts';
-import { lobbyId } from '../../chat/conversations/conversation.ts';
+import { isGroupId, lobbyId } from '../../chat/conversations/conversation.ts';
 import { foldName } from '../../chat/names/names.ts';
 import type { AccountId } from '../../chat/vocabulary/types.ts';
 import type { ChatView, ConversationView } from '../../chat/vocabulary/view.ts';
@@ -154,7 +154,7 @@ export class HistoryReader {
   byId(account: AccountId, id: string): ConversationView {
     const conversation = this.#view.conversation(id);
     if (conversation?.includes(account)) return conversation;
-    throw new CodedError(id.startsWith('g:') ? 'UNKNOWN_GROUP' : 'UNKNOWN_USER');
+    throw new CodedError(isGroupId(id) ? 'UNKNOWN_GROUP' : 'UNKNOWN_USER');
   }
 
   /** At most one page. The caller checks whether the account may read it. */

@@ -7,6 +7,7 @@ import { limits } from '../../base/limits.ts';
 import { decodeAmendment } from '../../chat/codecs/amendment-codec.ts';
 import { decodeMessage } from '../../chat/codecs/message-codec.ts';
 import { amendmentStream } from '../../chat/conversations/amendments.ts';
+import { isGroupId } from '../../chat/conversations/conversation.ts';
 import type { MessageReference } from '../../chat/vocabulary/amendment-types.ts';
 import type { AccountId, Numbering } from '../../chat/vocabulary/types.ts';
 import type { ChatView } from '../../chat/vocabulary/view.ts';
@@ -74,7 +75,7 @@ export class AmendmentService {
     const { view, store } = this.#options;
     const { conversation, limit, after = 0 } = request;
     if (view.conversation(conversation)?.includes(account) !== true) {
-      throw new CodedError(conversation.startsWith('g:') ? 'UNKNOWN_GROUP' : 'UNKNOWN_USER');
+      throw new CodedError(isGroupId(conversation) ? 'UNKNOWN_GROUP' : 'UNKNOWN_USER');
     }
     const last = view.amendmentsOf(conversation)?.lastRevision ?? 0;
     const entries: AmendedEntry[] = [];

@@ -29,6 +29,6 @@ export function purgeSomeOfAccount(tables: Tables, account: AccountId, format: n
     senders.forgetConversation(id);
     preferences.remove(account, id);
   }
-  if (!followsMore && !conversations.hasDirects(account)) purges.accounts.delete(account);
-  else if (!purges.accounts.has(account)) purges.accounts.put({ account });
+  if (followsMore || conversations.hasDirects(account)) purges.accounts.put({ account });
+  else purges.accounts.delete(account);
 }

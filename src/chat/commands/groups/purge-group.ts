@@ -21,6 +21,6 @@ export const purgeGroup = command({
 /** Releases some files of a deleted group, and records whether any are left. */
 export function purgeSomeOfGroup({ files, purges }: Tables, group: ConversationId, format: number): void {
   const hasMore = files.releaseOldest(group, purges.perEntry(format));
-  if (!hasMore) purges.groups.delete(group);
-  else if (!purges.groups.has(group)) purges.groups.put({ group });
+  if (hasMore) purges.groups.put({ group });
+  else purges.groups.delete(group);
 }
