@@ -13,6 +13,7 @@ import { readPlan } from './stored-plan.ts';
  * - failed-state-write: a failed write of any file of the state ends the node with `DISK_FAILED`
  * - idle-state-failure: a state that cannot be written ends the node at once, not with the next request
  * - late-refusal: a deposed leader's refusal of a change of members is not final
+ * - page-opened-offline: a page loads the messages of the open conversation again if that has failed
  * - page-order-in-new-session: a page's new session sends the waiting messages before newer ones
  * - page-read-mark-of-lost-session: a page's new session repeats the read marks that the cluster lacks
  * - page-thread-in-new-session: a page's new session loads the open thread again

@@ -138,6 +138,7 @@ export class Reader {
     }
     // The conversation was opened before the list was loaded.
     if (wanted !== undefined) await this.open(wanted);
+    else this.#retryOpen();
     await loadPreviews(this.#options.store, (conversation, limit) => this.#history(conversation, { limit }));
   }
 
@@ -310,6 +311,13 @@ export class Reader {
     if (known === undefined || known.window.messages.length === 0) return;
     this.#updateWindow(id, () => emptyWindow);
     if (id === this.#state.openId) this.#reloadOpen();
+  }
+
+  /** The open conversation is blank if its load has failed. After every failed read, the list is reloaded. */
+  #retryOpen(): void {
+    const open = this.#openConversation;
+    if (open?.window.messages.length !== 0 || open.lastSequence < open.firstSequence) return;
+    if (!this.#state.loading.older && !this.#state.loading.newer) void this.#loadFirst(open);
   }
 
   #reloadOpen(): void {

@@ -21,7 +21,8 @@ class ChatSession {
   readonly store = new Store<AppState>({ ...initialState(defaultSettings), me: 'ann' }, (action) => action());
   readonly heard: string[] = [];
   conversations: ConversationEntry[] = [];
-  messages: readonly MessageEntry[] = [];
+  /** Null: the request fails. */
+  messages: readonly MessageEntry[] | null = [];
   answer: Promise<void> = Promise.resolve();
   tell: (event: ClientEvent) => void = () => undefined;
   deliver: Parameters<Client['onMessage']>[0] = null;
@@ -44,6 +45,7 @@ class ChatSession {
       history: async () => {
         const { messages } = this;
         await this.answer;
+        if (messages === null) return { kind: 'rejection', code: 'UNAVAILABLE', text: '' };
         return { kind: 'receipt', value: { op: 'history', messages } };
       },
       markRead: (conversation, sequence, { mayWait } = {}) =>
@@ -402,4 +404,25 @@ t.test('reader: an expiry elsewhere does not cancel the load of the open convers
   answer();
   await opening;
   t.same(chat.texts('d:1:2'), ['text 2']);
+});
+
+t.test('reader: a conversation that was opened during an outage is loaded after the next list', async (t) => {
+  const chat = new ChatSession();
+  const newer = Array.from({ length: 50 }, (_, at) =>
+    entry({ conversation: `d:1:${at + 3}`, name: `u${at}` }),
+  );
+  chat.conversations = [...newer, entry({ lastIndex: 0 })];
+  await chat.reader.list();
+  chat.messages = null;
+  await chat.reader.open('bob');
+  await chat.reader.list();
+  await settle();
+  chat.messages = [message(), message({ sequence: 2 }), message({ sequence: 3 })];
+  await chat.reader.list();
+  await settle();
+  t.same(chat.texts('d:1:2'), ['text 1', 'text 2', 'text 3']);
+  chat.messages = [message({ text: 'loaded again' })];
+  await chat.reader.list();
+  await settle();
+  t.equal(chat.texts('d:1:2')[0], 'text 1', 'and then no more');
 });
