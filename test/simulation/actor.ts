@@ -1,25 +1,19 @@
 /** A simulated user of the client library. Users have an account of their own; contenders compete for a few names. Records what it sees. */
 
 import type { ErrorCode } from '../../src/base/errors.ts';
-import type { Random } from '../../src/base/prng.ts';
 import { Client } from '../../src/client/client.ts';
-import type { Digest } from '../../src/client/ports.ts';
 import type { Session } from '../../src/client/types.ts';
-import { addressOf } from '../../src/files/digest.ts';
 import type { FileEntry, MessageEntry, Reply, SentValue } from '../../src/protocol/requests.ts';
 import type { RequestedOperation } from '../checkers/refusals.ts';
-import type { ClientNetwork } from './client-network.ts';
+import { type ClientPlace, clientOptionsOf } from './client-options.ts';
 import { combineHashes, hashText } from './digest.ts';
 import { Host } from './host.ts';
 import type { Amendment } from './plan.ts';
 import type { Records } from './records.ts';
 import type { World } from './world.ts';
 
-export interface ActorOptions {
+export interface ActorOptions extends Omit<ClientPlace, 'host'> {
   readonly world: World;
-  readonly network: ClientNetwork;
-  readonly ports: readonly number[];
-  readonly random: Random;
   readonly records: Records;
   /** Above the node numbers. */
   readonly number: number;
@@ -90,15 +84,9 @@ export class Actor {
   }
 
   #newClient(resumed: { readonly session: Session; readonly after: number | undefined } | null): Client {
-    const { network, ports, random, giveUpMs } = this.#options;
     const client: Client = new Client({
-      nodes: ports.map((port) => ({ host: '127.0.0.1', port })),
-      clock: this.#host.clock,
-      random,
-      dialer: network.dialerOf(this.#host),
-      files: { http: network.httpOf(this.#host), digest },
-      secrets: { hex: (bytes) => hexOf(random, bytes) },
-      giveUpMs,
+      ...clientOptionsOf({ ...this.#options, host: this.#host }),
+      giveUpMs: this.#options.giveUpMs,
       ...resumed,
       onStatus: ({ kind }) => {
         if (kind === 'connected') this.#connectedMs = this.#options.world.nowMs;
@@ -390,8 +378,6 @@ export class Actor {
   }
 }
 
-export const digest: Digest = { sha256: async (bytes) => addressOf(bytes) };
-
 function contentOf(name: string): Uint8Array {
   const seed = hashText(name);
   return Uint8Array.from({ length: 1 + ((seed >>> 8) % 3_000) }, (_, at) => combineHashes(seed, at));
@@ -414,10 +400,4 @@ function outcomeOf(reply: Reply): 'done' | 'refused' | 'none' | 'unknown' {
       if (reply.code === 'NAME_TAKEN') return 'refused';
       return codesWithoutEffect.has(reply.code) ? 'none' : 'unknown';
   }
-}
-
-export function hexOf(random: Random, bytes: number): string {
-  let text = '';
-  for (let i = 0; i < bytes; i++) text += random.below(256).toString(16).padStart(2, '0');
-  return text;
 }

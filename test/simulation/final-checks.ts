@@ -57,6 +57,7 @@ export async function checkRun(run: FinishedRun): Promise<readonly Violation[]> 
     ...(await checkFiles(run)),
     ...(await checkPages(run.world, run.pages)),
     ...(await checkStates(run)),
+    ...checkPurges(run),
   ];
 }
 
@@ -152,6 +153,12 @@ function checkElections({ plan, watch }: FinishedRun): readonly Violation[] {
   if (plan.profile !== 'clocks' || watch.leaders.elections <= 1) return [];
   const text = `clocks jumped and drifted, nothing else, and there were ${watch.leaders.elections} elections`;
   return [{ kind: 'needless-election', text }];
+}
+
+function checkPurges({ watch }: FinishedRun): readonly Violation[] {
+  return watch.isPurging
+    ? [{ kind: 'not-live', text: 'the deletion of an account or group is not finished' }]
+    : [];
 }
 
 /** Damage is only detected when it is read. Reads everything, and waits until the state is replaced. */

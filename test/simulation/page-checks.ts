@@ -15,6 +15,8 @@ type Comparison = readonly [what: string, shown: readonly unknown[], stored: rea
 
 export async function checkPages(world: World, pages: readonly PageUser[]): Promise<readonly Violation[]> {
   if (pages.length === 0) return [];
+  // A page that was offline makes its changes late, and the others catch up only then.
+  await world.run(world.nowMs + CATCH_UP_MS, () => pages.every(({ app }) => app.client.pending === 0));
   await world.run(world.nowMs + CATCH_UP_MS, () => false);
   const texts: string[] = [];
   let open = pages.length;

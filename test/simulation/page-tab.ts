@@ -7,7 +7,7 @@ import type { Route } from '../../src/web/model/route.ts';
 import { App } from '../../src/web/session/app.ts';
 import type { LoginResult, SessionPorts } from '../../src/web/session/ports.ts';
 import { headlessPorts } from '../harness/headless-page.ts';
-import { digest } from './actor.ts';
+import { digest } from './client-options.ts';
 
 const PASSWORD = 'secret';
 /** The longest time without a session, in which a page misses events. */

@@ -1,25 +1,14 @@
 /** A person at the chat page. */
-import type { Random } from '../../src/base/prng.ts';
 import { selectOpen } from '../../src/web/model/app-state.ts';
 import { isStored } from '../../src/web/model/conversations.ts';
 import type { Destination } from '../../src/web/model/outbox.ts';
 import type { App } from '../../src/web/session/app.ts';
-import { hexOf } from './actor.ts';
-import type { ClientNetwork } from './client-network.ts';
-import type { Host } from './host.ts';
+import { type ClientPlace, clientOptionsOf } from './client-options.ts';
 import { PAGE_USERS, type PageStep } from './page-steps.ts';
 import { PageTab } from './page-tab.ts';
 import { PageVisitor } from './page-visitor.ts';
 
 const ROOMS = ['red', 'green', 'blue'];
-
-export interface PageUserOptions {
-  readonly name: string;
-  readonly host: Host;
-  readonly network: ClientNetwork;
-  readonly ports: readonly number[];
-  readonly random: Random;
-}
 
 export class PageUser {
   readonly name: string;
@@ -29,15 +18,9 @@ export class PageUser {
   readonly #visitor: PageVisitor;
   #written = 0;
 
-  constructor({ name, host, network, ports, random }: PageUserOptions) {
+  constructor(name: string, place: ClientPlace) {
     this.name = name;
-    const options = {
-      nodes: ports.map((port) => ({ host: '127.0.0.1', port })),
-      clock: host.clock,
-      random,
-      dialer: network.dialerOf(host),
-      secrets: { hex: (bytes: number) => hexOf(random, bytes) },
-    };
+    const options = clientOptionsOf(place);
     this.#tab = new PageTab(name, options);
     this.#visitor = new PageVisitor(options);
   }

@@ -119,7 +119,9 @@ export function makePlan({ seed, seconds, profile, nodes }: PlanOptions): Plan {
   };
   const [faults, actions] = [planFaults(chosen, random), planActions(chosen, random)];
   const habits = { keepsOutbox: random.below(2) === 0, slowUsers: random.below(2) === 0 };
-  const [smallAppends, requestsBarriers] = [random.below(4) === 0, random.below(2) === 0];
+  // With small appends, a follower cannot keep up with the bots.
+  const smallAppends = random.below(4) === 0 && profiles[profile].hasBots !== true;
+  const requestsBarriers = random.below(2) === 0;
   const bystanders =
     profiles[profile].isCrowded === true ? (crowdSizes[random.below(crowdSizes.length)] ?? 0) : 0;
   const plan = { ...chosen, faults, actions, ...habits, smallAppends, requestsBarriers, bystanders };

@@ -21,6 +21,7 @@ export const profileNames = [
   'files',
   'crowd',
   'pages',
+  'purges',
   'proxy',
   'everything',
 ] as const;
@@ -47,6 +48,8 @@ export interface Profile {
   readonly isCrowded?: true;
   /** People also use the chat page. */
   readonly hasPages?: true;
+  /** Bots write to those people and delete their accounts, which takes several entries. */
+  readonly hasBots?: true;
   /** Clients reach the nodes only through a proxy. */
   readonly hasProxy?: true;
   /** The log is compacted every few entries. */
@@ -176,6 +179,7 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
   /** Events are deferred or delivered in slices, and clients are patient. */
   crowd: { faults: all, pick: 0.5, everyMs: 3_500, amends: true, marksRead: true, isCrowded: true },
   pages: { faults: all, pick: 0.5, everyMs: 3_500, hasPages: true },
+  purges: { faults: all, pick: 0.7, everyMs: 2_000, hasPages: true, hasBots: true, hasShortLog: true },
   proxy: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true, hasProxy: true },
   everything: { faults: all, pick: 0.5, everyMs: 3_500 },
 };

@@ -4,6 +4,7 @@ import { limits } from '../../src/base/limits.ts';
 import { seededRandom } from '../../src/base/prng.ts';
 import { Actor, GROUP } from './actor.ts';
 import { ClientNetwork } from './client-network.ts';
+import { clientOptionsOf } from './client-options.ts';
 import { awaitLostLines, requestEverythingAgain } from './closing-round.ts';
 import { checkRun } from './final-checks.ts';
 import { Host } from './host.ts';
@@ -12,6 +13,7 @@ import { LineUser } from './line-user.ts';
 import { MajorityWatch } from './majority-watch.ts';
 import { PeerNetwork } from './network.ts';
 import { Operator } from './operator.ts';
+import { runBots } from './page-bot.ts';
 import { PAGE_USERS } from './page-steps.ts';
 import { PageUser } from './page-user.ts';
 import type { ClientAction, Plan } from './plan.ts';
@@ -77,6 +79,7 @@ export class Run {
       sessionIdleMs,
       anonymousSessionIdleMs: sessionIdleMs,
       leasesPerAccount: 100_000,
+      purgedPerEntry: 1,
     };
     this.records = new Records(world, this.outcomes);
     this.watch = new Watch(world, this.happened, bounds);
@@ -120,8 +123,13 @@ export class Run {
     });
     this.pages = (profiles[plan.profile].hasPages === true ? PAGE_USERS : []).map((name, i) => {
       const host = new Host(world, 24 + i, name, { wallSkewMs: 0, rate: 1 });
-      return new PageUser({ name, host, network: clients, ports, random: stream(24 + i) });
+      return new PageUser(name, { host, network: clients, ports, random: stream(24 + i) });
     });
+    if (profiles[plan.profile].hasBots === true) {
+      const host = new Host(world, 28, 'bot', { wallSkewMs: 0, rate: 1 });
+      const options = clientOptionsOf({ host, network: clients, ports, random: stream(28) });
+      void runBots(options, () => world.nowMs < plan.endMs);
+    }
     this.#lineUser = new LineUser('gus', world, this.records);
     const { cluster, records, happened } = this;
     this.#operator = new Operator({ world, cluster, random: stream(31), records, events: happened });

@@ -8,7 +8,7 @@ import type { Logger } from '../../src/base/logger.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import type { Random } from '../../src/base/prng.ts';
 import { ChatMachine } from '../../src/chat/machine.ts';
-import type { SessionBounds } from '../../src/chat/sessions/sessions.ts';
+import type { TableBounds } from '../../src/chat/tables.ts';
 import type { ChatEvent, Result } from '../../src/chat/vocabulary/types.ts';
 import { type Files, openFiles } from '../../src/files/files.ts';
 import { Edge } from '../../src/gateway/edge.ts';
@@ -41,7 +41,7 @@ export interface NodeEnvironment {
   readonly config: ClusterConfig;
   readonly compaction: CompactionSettings;
   readonly segmentBytes: number;
-  readonly bounds: Partial<SessionBounds>;
+  readonly bounds: TableBounds;
   readonly bystanders: number;
   readonly peers: PeerNetwork;
   readonly clients: ClientNetwork;

@@ -116,6 +116,13 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/store/transfer.ts': { FRAME_BYTES: [512, 4_096] },
   'src/store/view.ts': { PAGE_ENTRIES: few },
   'src/wal/log.ts': { BATCH_BYTES: fewEntriesBytes, INITIAL_BUFFER_BYTES: fewEntriesBytes },
+  'src/web/model/message-window.ts': { maxLoadedMessages: [8, 16] },
+  'src/web/session/followed-threads.ts': { maxSingleLoads: [0, 1] },
+  'src/web/session/groups.ts': { maxSingleLoads: [0, 1] },
+  'src/web/session/previews.ts': { maxPreviews: [0, 2], 'maxPreviewMessages.unread': few },
+  'src/web/session/reader.ts': { messagesPerPage: [3, 6], maxClosedMessages: few },
+  'src/web/session/reload-events.ts': { smallGroupMembers: [0, 1] },
+  'src/web/session/thread-reader.ts': { repliesPerPage: few },
   'test/simulation/connection.ts': { kernelBufferBytes: [0, 0] },
 };
 

@@ -6,7 +6,7 @@
 import type { Changes, StoredRows } from '../../src/base/changes.ts';
 import type { Disk } from '../../src/base/disk.ts';
 import { ChatMachine } from '../../src/chat/machine.ts';
-import type { SessionBounds } from '../../src/chat/sessions/sessions.ts';
+import type { TableBounds } from '../../src/chat/tables.ts';
 import type { ChatEvent, Result } from '../../src/chat/vocabulary/types.ts';
 import type { ConfState, Entry } from '../../src/raft/types.ts';
 import { decodeDirectory } from '../../src/replication/formats/members.ts';
@@ -58,10 +58,14 @@ export class Watch {
   /** Called when the first node applies an entry. */
   onApplied: (index: number) => void = () => undefined;
 
-  constructor(world: World, events: Tally, bounds: Partial<SessionBounds>) {
+  constructor(world: World, events: Tally, bounds: TableBounds) {
     this.#world = world;
     this.#events = events;
     this.#reference = new ChatMachine(bounds);
+  }
+
+  get isPurging(): boolean {
+    return this.#reference.purges.next() !== undefined;
   }
 
   report(violation: Violation | null): void {
@@ -74,6 +78,7 @@ export class Watch {
     this.report(this.leaders.onLeader(node, term));
     if (this.leaders.elections === before) return;
     this.#events.add('elections');
+    if (this.isPurging) this.#events.add('elections during a purge');
     this.onElection(node);
   }
 

@@ -22,6 +22,8 @@ export const firstSeeds: Readonly<Record<string, number>> = {
   'barrier-shared': 21,
   'sequence-table-missing': 2,
   'dedupe-forgotten': 2,
+  'purge-forgotten': 6,
+  'purge-stops': 1,
   'apply-twice': 2,
   'session-expiry-by-local-clock': 2,
   'cursor-moved-back': 2,

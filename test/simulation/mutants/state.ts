@@ -2,10 +2,12 @@
 
 import type { StoredRows } from '../../../src/base/changes.ts';
 import { decodeProposal, encodeProposal } from '../../../src/chat/commands/proposal-codec.ts';
+import { rowPrefix } from '../../../src/chat/rows/row-codec.ts';
 import type { ChatEvent, Result } from '../../../src/chat/vocabulary/types.ts';
 import { Cursors } from '../../../src/delivery/cursors.ts';
 import { DeferredEvents } from '../../../src/delivery/deferred-events.ts';
 import { Hub } from '../../../src/delivery/hub.ts';
+import { Purger } from '../../../src/gateway/purger.ts';
 import type { CommittedCommand, StateMachine } from '../../../src/replication/ports/state-machine.ts';
 import { Proposals } from '../../../src/replication/requests/proposals.ts';
 import { engineWith } from '../engine-with.ts';
@@ -90,6 +92,23 @@ const noSessionsAfterRestart: Mutant = {
   description: 'a restarted node has forgotten the answered requests',
   profile: 'storage',
   wiring: wired({ machine: (machine) => withChanges(machine, { rows: (rows) => without('s/', rows) }) }),
+};
+
+const purgeForgotten: Mutant = {
+  name: 'purge-forgotten',
+  description: 'a node that loads its state forgets unfinished deletions of groups',
+  profile: 'purges',
+  wiring: wired({
+    machine: (machine) => withChanges(machine, { rows: (rows) => without(rowPrefix.groupPurge, rows) }),
+  }),
+};
+
+const purgeStops: Mutant = {
+  name: 'purge-stops',
+  description: 'a leader never continues a deletion',
+  profile: 'purges',
+  wiring: unchangedWiring,
+  patch: () => replaceMethod(Purger.prototype, 'check', () => () => undefined),
 };
 
 /** Last entry that each machine applied before its process ended. */
@@ -253,6 +272,8 @@ export const stateMutants: readonly Mutant[] = [
   barrierShared,
   noSessionsInSnapshot,
   noSessionsAfterRestart,
+  purgeForgotten,
+  purgeStops,
   applyTwice,
   localExpiry,
   cursorBack,
