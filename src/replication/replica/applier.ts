@@ -18,8 +18,6 @@ const SLICE_MS = 8;
 const SLICE_ENTRIES = 1_024;
 /** Cluster time between two positions at which nodes compare their states. */
 const CHECKPOINT_MS = 10_000;
-/** How often the clock is read. */
-const CLOCK_EVERY_ENTRIES = 32;
 /** Applying waits while the store has more bytes to write. */
 const MAX_STORE_PENDING_BYTES = 16 * MIB;
 
@@ -189,9 +187,8 @@ export class Applier<Result, Event> {
       const { clusterMs } = this.#mark;
       this.#apply(entry, proposals, events);
       checkpoint = isCheckpoint(clusterMs, this.#mark.clusterMs);
-      count++;
-      withinBudget =
-        count < SLICE_ENTRIES && (count % CLOCK_EVERY_ENTRIES !== 0 || clock.monotonicMs() < endMs);
+      // One entry can take milliseconds, so the clock is read after each.
+      withinBudget = ++count < SLICE_ENTRIES && clock.monotonicMs() < endMs;
     }
     if (this.#mark.index > before) {
       store.stage(this.#mark, machine.takeChanges(), checkpoint);

@@ -1,5 +1,6 @@
 import t from 'tap';
 import type { Changes } from '../../../src/base/changes.ts';
+import type { Clock } from '../../../src/base/clock.ts';
 import { type Entry, encodeConfChange, type Message, makeMessage } from '../../../src/raft/index.ts';
 import { encodeEnvelope } from '../../../src/replication/formats/envelope.ts';
 import {
@@ -118,7 +119,10 @@ class HeldStore implements Pick<StateStore, 'stage' | 'flush' | 'pendingBytes'> 
 
 const directory = foundedBy([memberOf({ id: 1, host: 'h', peerPort: 1, chatPort: 2, httpPort: 3 }, 11)]);
 
-function applierOf(store: HeldStore): {
+function applierOf(
+  store: HeldStore,
+  clock: Clock = new VirtualClock(),
+): {
   applier: Applier<ToyResult, string>;
   slices: AppliedSlice<ToyResult, string>[];
   turns: (() => void)[];
@@ -135,7 +139,7 @@ function applierOf(store: HeldStore): {
     {
       machine,
       store: store as unknown as StateStore,
-      clock: new VirtualClock(),
+      clock,
       defer: (action) => turns.push(action),
       isOwn: ({ member }) => member === 11,
       newestFormat: 1,
@@ -185,6 +189,16 @@ t.test('applier: splits long work into slices and yields between them', async (t
     slices.map(({ index }) => index),
     'each slice is staged once',
   );
+});
+
+t.test('applier: a slice ends after a few entries if each takes milliseconds', async (t) => {
+  const { applier, machine, slices } = applierOf(new HeldStore(), {
+    monotonicMs: (): number => 5 * machine.texts.length,
+    wallMs: () => 0,
+    after: () => ({ cancel: () => undefined }),
+  });
+  applier.enqueue(work(2, 100));
+  t.equal(slices[0]?.proposals.length, 2);
 });
 
 t.test('applier: stops before commands of an unknown format', (t) => {
