@@ -263,10 +263,8 @@ export class ChatMachine implements ChatView {
     return this.#tables.conversations.ids();
   }
 
-  conversationsOf(account: AccountId): readonly ConversationView[] {
-    const { conversations } = this.#tables;
-    const own = conversations.of(account);
-    return conversations.lobby.lastSequence === 0 ? own : [...own, conversations.lobby];
+  conversationsOf(account: AccountId): Iterable<ConversationView> {
+    return this.#tables.conversations.of(account);
   }
 
   groupsOf(account: AccountId): readonly GroupView[] {

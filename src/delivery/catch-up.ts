@@ -87,13 +87,17 @@ export async function* readMissed(
     ...messageFeed(ports, conversation, account, start),
     ...amendmentFeed(ports, conversation, amendedAfter),
   ];
-  const own = ports.view.conversationsOf(account);
+  let visited = 0;
+  const wantedOutsideGroups = (conversation: ConversationView): readonly Wanted[] => {
+    visited++;
+    return conversation.kind === 'group' ? [] : wantedIn(conversation);
+  };
   // Groups are read at once, since the account may leave them.
-  const shared = own.filter(({ kind }) => kind !== 'direct').flatMap(wantedIn);
-  const directs = own.filter(({ kind }) => kind === 'direct');
-  let wanted = shared.concat(await flatMapInSlices(directs, wantedIn, ports.clock));
+  const inGroups = ports.view.groupsOf(account).flatMap(wantedIn);
+  const own = ports.view.conversationsOf(account);
+  let wanted = inGroups.concat(await flatMapInSlices(own, wantedOutsideGroups, ports.clock));
   // A new message in a later slice must not overtake one that an earlier slice has missed.
-  const until = directs.length > sliceItems ? liveAfter : Number.POSITIVE_INFINITY;
+  const until = visited > sliceItems ? liveAfter : Number.POSITIVE_INFINITY;
   if (onSkipped !== undefined) {
     const messages = wanted.filter(({ source }) => source.stream === source.conversation);
     const long = await backlogsToSkip(ports, messages);

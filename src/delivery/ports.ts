@@ -76,6 +76,7 @@ export type DeliveryView = Pick<
   | 'clusterMs'
   | 'conversation'
   | 'conversationsOf'
+  | 'groupsOf'
   | 'retentionOf'
   | 'session'
   | 'token'

@@ -238,7 +238,7 @@ t.test('property: message sequences have no gaps, and conversation views are con
             (member) =>
               world.machine.accountById(member) !== undefined &&
               view.delivered(member) <= view.lastSequence &&
-              world.machine.conversationsOf(member).some((own) => own.id === id),
+              [...world.machine.conversationsOf(member)].some((own) => own.id === id),
           )
         );
       });

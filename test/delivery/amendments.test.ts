@@ -148,7 +148,7 @@ async function amend(world: World, which: number, how: number): Promise<void> {
 
 async function allSent(world: World) {
   const { machine, store } = world.engine;
-  const conversations = machine.conversationsOf(world.accounts[0] ?? 0);
+  const conversations = [...machine.conversationsOf(world.accounts[0] ?? 0)];
   const pages = conversations.map(async ({ id, lastSequence }) =>
     (await store.readStream(id, { from: 1, to: lastSequence, limit: 10_000 })).map(({ sequence, record }) =>
       decodeMessage(id, sequence, record),

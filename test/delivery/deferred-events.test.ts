@@ -58,7 +58,7 @@ async function announced(crowdSize: number, to = group) {
   await settled();
   const { index } = world.engine;
   const { id = '' } =
-    world.engine.machine.conversationsOf(ann).find((each) => each.lastIndex === index) ?? {};
+    [...world.engine.machine.conversationsOf(ann)].find((each) => each.lastIndex === index) ?? {};
   const message = { conversation: id, sequence: 1, index, from: ann };
   const react = (reaction: string, present = true): void =>
     world.append(bob, { kind: 'react', message, reaction, present });

@@ -76,6 +76,6 @@ t.test('many conversations: a client lists them all, and its cursors move after 
     const reply = await client.ask({ op: 'conversations', conversation });
     t.equal(Object(reply).value.conversations.length, count, conversation);
   }
-  const last = view.conversationsOf(bot).findLast(({ kind }) => kind === 'direct');
+  const last = [...view.conversationsOf(bot)].findLast(({ kind }) => kind === 'direct');
   await until('the last one counts as delivered', 10_000, () => last?.delivered(bot) === 1);
 });

@@ -41,7 +41,7 @@ async function advanceUntil(clock: VirtualClock, condition: () => boolean): Prom
 const ann = await NativeClient.join(httpPort, 'ann');
 await NativeClient.join(httpPort, 'bob');
 for (let at = 1; at <= 600; at++) await ann.change({ op: 'send', to: 'bob', text: `note ${at}` });
-const direct = view.conversationsOf(view.accountByName('ann')?.id ?? 0)[0];
+const direct = [...view.conversationsOf(view.accountByName('ann')?.id ?? 0)][0];
 if (direct === undefined) throw new Error('a conversation');
 const annScopes = [`a${view.accountByName('ann')?.id}`];
 

@@ -82,12 +82,12 @@ export class Conversations {
     for (const { id } of this.#groups.all()) yield id;
   }
 
-  /** Unordered, without the lobby. */
-  of(account: AccountId): readonly (DirectView | Group)[] {
-    const directs = this.partnersOf(account).map((other) =>
-      this.#direct.view(directConversationId(account, other)),
-    );
-    return [...this.groupsOf(account), ...directs];
+  /** See `ChatView.conversationsOf`. */
+  of(account: AccountId): Iterable<ConversationView> {
+    const shared = [...this.groupsOf(account), ...(this.lobby.lastSequence === 0 ? [] : [this.lobby])];
+    const partners = this.partnersOf(account);
+    const viewOf = (other: AccountId): DirectView => this.#direct.view(directConversationId(account, other));
+    return { [Symbol.iterator]: () => Iterator.concat(shared, partners.values().map(viewOf)) };
   }
 
   groupsOf(account: AccountId): readonly Group[] {

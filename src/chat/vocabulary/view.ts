@@ -80,10 +80,10 @@ export interface ChatView {
   /** Unordered. May be read over several turns; then it may also yield conversations that no longer exist. */
   conversationIds(): Iterable<ConversationId>;
   /**
-   * Unordered; includes the lobby once it has messages. A bot can have a direct conversation with everybody, and each is decoded when it is
-   * read: read them in slices.
+   * Those that it has now, unordered; includes the lobby once it has messages. A bot can have a direct conversation with everybody, and each
+   * is created and decoded when it is read: read them in slices.
    */
-  conversationsOf(account: AccountId): readonly ConversationView[];
+  conversationsOf(account: AccountId): Iterable<ConversationView>;
   /** Unordered. */
   groupsOf(account: AccountId): readonly GroupView[];
   /** The other ends of its direct conversations, unordered. Includes deleted accounts. */

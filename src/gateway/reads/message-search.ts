@@ -61,7 +61,7 @@ export class MessageSearch {
   }
 
   async #readable(account: AccountId, address: string | undefined): Promise<readonly ConversationView[]> {
-    if (address === undefined) return this.#view.conversationsOf(account);
+    if (address === undefined) return [...this.#view.conversationsOf(account)];
     const one = await this.#history.conversation(account, address);
     return one === null ? [] : [one];
   }

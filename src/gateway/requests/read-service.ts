@@ -3,7 +3,7 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
-import { sliceItems } from '../../base/slices.ts';
+import { sliceItems, sortInSlices } from '../../base/slices.ts';
 import { TurnBudget } from '../../base/turn-budget.ts';
 import { TurnQueue } from '../../base/turn-queue.ts';
 import { lobbyId } from '../../chat/conversations/conversation.ts';
@@ -128,7 +128,7 @@ export class ReadService {
     account: AccountId,
     only?: string,
   ): Promise<readonly ConversationEntry[]> {
-    const { view } = this.#options;
+    const { clock, view } = this.#options;
     const entryOf = (conversation?: ConversationView) =>
       this.#reads.entryOfConversation(account, conversation);
     if (only !== undefined) return entryOf(view.conversation(only));
@@ -139,12 +139,14 @@ export class ReadService {
       const slice = partners.splice(-sliceItems);
       await this.#budget.run(context, () => earlier.push(...slice.map(directWith).flatMap(entryOf)));
     }
+    const newestFirst = (a: ConversationEntry, b: ConversationEntry): number => b.lastIndex - a.lastIndex;
+    const sorted = await sortInSlices(earlier, newestFirst, clock);
     // No event comes between these and the reply. Clients take a missing group as left.
     return await this.#budget.run(context, () =>
       [...view.groupsOf(account), view.conversation(lobbyId), ...partners.map(directWith)]
         .flatMap(entryOf)
-        .concat(earlier)
-        .sort((a, b) => b.lastIndex - a.lastIndex),
+        .concat(sorted)
+        .sort(newestFirst),
     );
   }
 

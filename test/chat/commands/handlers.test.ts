@@ -111,7 +111,7 @@ t.test('send: both sides of a direct conversation share one message sequence', a
   ]);
   t.match(world.machine.conversation('d:1:2'), { lastSequence: 2, lastIndex: 4, members: [ann, bob] });
   t.equal(world.machine.directConversation(bob, ann), 'd:1:2');
-  t.match(world.machine.conversationsOf(bob), [{ id: 'd:1:2' }]);
+  t.match([...world.machine.conversationsOf(bob)], [{ id: 'd:1:2' }]);
 });
 
 t.test('send: a message to oneself creates a conversation with one member', async (t) => {
@@ -119,7 +119,7 @@ t.test('send: a message to oneself creates a conversation with one member', asyn
   const ann = world.register('ann');
   t.equal(said(world.raw(textTo('ann', 'note'), ann)), 'sent');
   t.same(membersOf(world, 'd:1:1'), [ann]);
-  t.equal(world.machine.conversationsOf(ann).length, 1);
+  t.equal([...world.machine.conversationsOf(ann)].length, 1);
 });
 
 t.test('send: rejected without a login, a known recipient, or a text of 1 to 8192 bytes', async (t) => {
@@ -179,7 +179,7 @@ t.test(
     );
     t.equal(world.machine.session(sessionId(1)) ?? world.machine.session(sessionId(2)), undefined);
     t.same(membersOf(world, 'd:1:2'), [bob]);
-    t.equal(world.machine.conversationsOf(ann).length, 0);
+    t.equal([...world.machine.conversationsOf(ann)].length, 0);
     t.match(world.history('d:1:2'), [{ body: { text: 'to stay' } }]);
     t.notOk(world.streams.has('d:1:1'), 'a conversation without members is deleted');
     t.notOk(world.rows.has('c/d:1:1'));
@@ -197,7 +197,7 @@ t.test('delete-account: registering the name again creates a different account',
   world.raw({ kind: 'delete-account', name: 'ann' }, ann);
   const newcomer = world.register('ann');
   t.not(newcomer, ann);
-  t.equal(world.machine.conversationsOf(newcomer).length, 0);
+  t.equal([...world.machine.conversationsOf(newcomer)].length, 0);
   t.equal(said(world.raw(textTo('ann', 'x'), ann)), 'AUTH_REQUIRED');
   const sent = world.raw(textTo('ann', 'new'), bob);
   t.match(sent.result, { receipt: { conversation: `d:${bob}:${newcomer}`, sequence: 1 } });

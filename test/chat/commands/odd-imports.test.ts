@@ -107,7 +107,7 @@ t.test('a returning account that a direct conversation lists twice becomes a mem
   const [ann, bob] = [world.register('ann'), world.register('bob')];
   load({ kind: 'direct', ends: [ann, bob], places: [placeOf(ann)] });
   t.equal(load({ kind: 'direct', ends: [ann, bob], places: [placeOf(bob), placeOf(bob)] }), 'imported');
-  t.match(world.machine.conversationsOf(bob), [{ members: [ann, bob] }]);
+  t.match([...world.machine.conversationsOf(bob)], [{ members: [ann, bob] }]);
 });
 
 t.test(
@@ -117,7 +117,7 @@ t.test(
     const [ann, bob] = [world.register('ann'), world.register('bob')];
     const places = [placeOf(ann), { ...placeOf(bob), joinedBehind: 2 }];
     world.raw({ kind: 'import', record: { kind: 'direct', ends: [ann, bob], places } });
-    const begins = () => world.machine.conversationsOf(bob).map((own) => own.joinedBehind(bob));
+    const begins = () => [...world.machine.conversationsOf(bob)].map((own) => own.joinedBehind(bob));
     t.strictSame(begins(), [0]);
     await world.reload();
     t.strictSame(begins(), [0]);

@@ -34,7 +34,7 @@ t.test('changes of a conversation that was closed and opened in between are all 
   await world.reload();
   t.equal(world.machine.digest(), digest);
   t.equal(world.machine.conversation(id)?.lastSequence, 2);
-  t.equal(world.machine.conversationsOf(ann).length, 3, 'that with herself counts once');
+  t.equal([...world.machine.conversationsOf(ann)].length, 3, 'that with herself counts once');
 });
 
 t.test('a closed conversation keeps the front that retention has cut off', async (t) => {

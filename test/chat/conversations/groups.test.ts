@@ -198,7 +198,7 @@ t.test(
     world.store();
     const { events } = world.raw({ kind: 'delete-group', name: 'team' }, ann);
     t.match(events, [{ kind: 'group-deleted', group: 'g:4', members: new Set([ann, bob]) }]);
-    t.equal(world.machine.conversationsOf(bob).length, 0);
+    t.equal([...world.machine.conversationsOf(bob)].length, 0);
     world.store();
     t.notOk(world.streams.has('g:4'));
     world.raw(create('team'), bob);
@@ -281,7 +281,7 @@ t.test(
   'lobby: everyone can write without joining; an account stores nothing but a read cursor',
   async (t) => {
     const { world, ann, bob } = team();
-    t.equal(world.machine.conversationsOf(bob).length, 1, 'an empty lobby is not listed');
+    t.equal([...world.machine.conversationsOf(bob)].length, 1, 'an empty lobby is not listed');
     world.store();
     t.match(world.raw(textTo('#Lobby', 'hello'), ann), {
       result: { receipt: { conversation: 'lobby', sequence: 1, to: null } },

@@ -8,12 +8,7 @@ const people = 80;
 function listedAndIncluding({ machine }: World, accounts: readonly number[]) {
   const all = [...machine.conversationIds()].filter((id) => id !== 'lobby').sort();
   return {
-    listed: accounts.map((account) =>
-      machine
-        .conversationsOf(account)
-        .map(({ id }) => id)
-        .sort(),
-    ),
+    listed: accounts.map((account) => [...machine.conversationsOf(account)].map(({ id }) => id).sort()),
     including: accounts.map((account) => all.filter((id) => machine.conversation(id)?.includes(account))),
   };
 }

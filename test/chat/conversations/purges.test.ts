@@ -149,7 +149,7 @@ t.test('purge: ends when an import restores the account', async (t) => {
   await importInto(world, lines);
   t.equal(world.machine.accountByName('bot')?.id, bot);
   t.equal(said(world.raw({ kind: 'purge-account', account: bot })), 'UNKNOWN_USER');
-  t.equal(world.machine.conversationsOf(bot).filter((own) => own.includes(bot)).length, people.length);
+  t.equal([...world.machine.conversationsOf(bot)].filter((own) => own.includes(bot)).length, people.length);
   t.equal([...world.machine.threads.followedBy(bot)].length, people.length);
 });
 

@@ -339,14 +339,14 @@ t.test('export: importing older and newer exports in any order creates no duplic
       await world.reload();
     }
     const bob = world.machine.accountByName('bob')?.id ?? 0;
-    const own = world.machine.conversationsOf(bob);
+    const own = [...world.machine.conversationsOf(bob)];
     t.equal(own.length, 3, 'with ann, zoe and the guest');
     t.ok(own.every(({ lastSequence }) => lastSequence === 1));
     const ann = world.machine.accountByName('ann')?.id ?? 0;
     t.equal(said(world.raw(textTo('bob', 'here again'), ann)), 'sent');
     t.match(world.history(world.machine.directConversation(ann, bob)), [{ from: ann }, { from: ann }]);
     t.same(
-      world.machine.conversationsOf(ann).map(({ id }) => id),
+      [...world.machine.conversationsOf(ann)].map(({ id }) => id),
       [world.machine.directConversation(ann, bob)],
     );
   }

@@ -98,8 +98,7 @@ t.test('json database: export and import keep the order of messages from several
   );
   const again = await importDatabase(JSON.stringify(first));
   t.equal(textsOf(await exportDatabase(again)), '012345');
-  const waiting = again.machine
-    .conversationsOf(again.machine.accountByName('aa')?.id ?? 0)
+  const waiting = [...again.machine.conversationsOf(again.machine.accountByName('aa')?.id ?? 0)]
     .flatMap(({ id }) => again.history(id))
     .sort((a, b) => a.index - b.index);
   t.equal(waiting.map(({ body }) => (body.kind === 'text' ? body.text : '')).join(''), '012345');

@@ -137,7 +137,7 @@ async function listTargets(
 ): Promise<void> {
   const [fromMs, toMs] = [requireTimestamp(from, 'TARGETS'), requireTimestamp(to, 'TARGETS')];
   const found: { readonly target: string; readonly lastMs: number }[] = [];
-  for (const conversation of [...network.view.conversationsOf(account.id)]) {
+  for (const conversation of network.view.conversationsOf(account.id)) {
     const lastMs = await timeOf(network, conversation, conversation.lastSequence);
     const target = channels.targetOf(conversation.id);
     if (target === null || lastMs === null) continue;

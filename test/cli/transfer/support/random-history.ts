@@ -57,7 +57,7 @@ export class RandomHistory {
 
   /** Commands for one of the account's conversations. */
   #within(account: number): readonly Command[] {
-    const own = this.world.machine.conversationsOf(account);
+    const own = [...this.world.machine.conversationsOf(account)];
     if (own.length === 0) return [];
     const conversation = this.#pick(own).id;
     const history = this.world.history(conversation);
