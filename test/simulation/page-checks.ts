@@ -4,7 +4,9 @@ import { deletedAccountName } from '../../src/protocol/requests.ts';
 import { selectOpen } from '../../src/web/model/app-state.ts';
 import { type Conversation, isStored } from '../../src/web/model/conversations.ts';
 import type { App } from '../../src/web/session/app.ts';
+import { firstMembers } from '../../src/web/session/details-loader.ts';
 import type { Violation } from '../checkers/history.ts';
+import { partnersOf } from './page-tab.ts';
 import type { PageUser } from './page-user.ts';
 import type { World } from './world.ts';
 
@@ -83,14 +85,26 @@ function listed({
   return [name, lastSequence, unread, people ?? null, preferences?.section ?? ''];
 }
 
-/** The page need not know everybody, since a registration causes no event. */
-async function* compareDirectory({ client, store }: App): AsyncGenerator<Comparison> {
+/** The page need not know everybody, since a registration causes no event. In a large team, it knows only those whom it shows. */
+async function* compareDirectory(app: App): AsyncGenerator<Comparison> {
+  const { client, store } = app;
+  const { isLargeTeam } = store.state;
+  const matters = (name: string): boolean => !isLargeTeam || partnersOf(app).includes(name);
   const { people } = await answerTo(client.ask({ op: 'people' }));
-  const shown = store.state.people;
-  const stored = people.filter((person) => shown.has(person.name) || Object.keys(person).length > 1);
-  yield ['the directory', [...shown].sort(), stored.map((person) => [person.name, person]).sort()];
+  const known = store.state.people;
+  const stored = people.filter((person) => known.has(person.name) || Object.keys(person).length > 1);
+  const [shownPeople = [], storedPeople = []] = [[...known.values()], stored].map((list) =>
+    list
+      .filter(({ name }) => matters(name))
+      .map((person) => [person.name, person])
+      .sort(),
+  );
+  yield ['the directory', shownPeople, storedPeople];
   const { online } = await answerTo(client.ask({ op: 'online' }));
-  yield ['the list of who is online', [...store.state.online].sort(), online.map(({ name }) => name).sort()];
+  const [shownOnline = [], storedOnline = []] = [[...store.state.online], online.map(({ name }) => name)].map(
+    (names) => names.filter(matters).sort(),
+  );
+  yield ['the list of who is online', shownOnline, storedOnline];
   const { groups } = await answerTo(client.ask({ op: 'groups', joined: true }));
   const [own = [], joined = []] = [[...store.state.groups.values()], groups].map((list) =>
     list
@@ -145,7 +159,10 @@ async function* compareOpen(
   if (kind === 'group') {
     const roleOf = (member: MemberEntry) => [member.name, member.owner];
     const { members } = await answerTo(client.members(name.slice(1)));
-    yield ['the list of members', details.members.map(roleOf), members.map(roleOf)];
+    // Of a large group, the page has the first members and its own user.
+    const loaded = members.filter((member, at) => at <= firstMembers || member.name === store.state.me);
+    yield ['the list of members', details.members.map(roleOf), loaded.map(roleOf)];
+    yield ['the number of members', [details.memberCount], [members.length]];
   }
   // The page reports a thread that it could not load.
   if (thread === null || thread.state === 'failed') return;

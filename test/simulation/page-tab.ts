@@ -2,7 +2,9 @@
 import { Client } from '../../src/client/client.ts';
 import type { Dialer, SocketListener } from '../../src/client/ports.ts';
 import type { ClientOptions } from '../../src/client/types.ts';
+import { deletedAccountName } from '../../src/protocol/requests.ts';
 import { selectOpen } from '../../src/web/model/app-state.ts';
+import { isStored } from '../../src/web/model/conversations.ts';
 import type { Route } from '../../src/web/model/route.ts';
 import { App } from '../../src/web/session/app.ts';
 import type { LoginResult, SessionPorts } from '../../src/web/session/ports.ts';
@@ -93,12 +95,20 @@ export class PageTab {
   }
 }
 
-/** Follows the URL after the login, and stays at the end of the open conversation. */
+/** Of the direct conversations, without deleted accounts. */
+export function partnersOf({ store }: App): readonly string[] {
+  return [...store.state.conversations.values()]
+    .filter((each) => each.kind === 'direct' && isStored(each) && each.name !== deletedAccountName)
+    .map(({ name }) => name);
+}
+
+/** Follows the URL after the login, stays at the end of the open conversation, and looks up the people in the list. */
 function actAsViews(app: App, url: Route | null): void {
   const routes = url === null ? [] : [url];
   app.store.subscribe(() => {
     if (app.store.state.phase !== 'chat') return;
     for (const route of routes.splice(0)) void app.chat.router.show(route);
-    void app.chat.reader.loadNewer();
+    void app.chat.reader.messages.loadNewer();
+    if (app.store.state.isLargeTeam) for (const name of partnersOf(app)) app.lookUp(name);
   });
 }

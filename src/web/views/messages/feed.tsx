@@ -10,7 +10,7 @@ import { Scroller } from '../../model/scroller.ts';
 import { isShownIn } from '../../model/threads.ts';
 import { beginsRun, type Row } from '../../model/timeline.ts';
 import { VirtualList } from '../../model/virtual-list.ts';
-import type { Reader } from '../../session/reader.ts';
+import type { MessageLoader } from '../../session/message-loader.ts';
 import { findComposer, navigate } from '../context.ts';
 import { IconButton } from '../controls/icons.tsx';
 import { titleOf } from '../labels.ts';
@@ -180,7 +180,7 @@ export class Feed extends Component<FeedProps, FeedState> {
   }
 
   async scrollToNewest(): Promise<void> {
-    await this.#reader?.jumpToNewest();
+    await this.#loader?.jumpToNewest();
     this.#shouldShowMarker = false;
     this.#layout.anchorToEnd();
     this.forceUpdate();
@@ -188,7 +188,7 @@ export class Feed extends Component<FeedProps, FeedState> {
 
   /** Scrolls to a message and highlights it; loads it first if necessary. */
   async jumpTo(sequence: number): Promise<void> {
-    if ((await this.#reader?.jumpTo(sequence)) === false) return;
+    if ((await this.#loader?.jumpTo(sequence)) === false) return;
     const {
       context: { app },
       thread,
@@ -210,8 +210,8 @@ export class Feed extends Component<FeedProps, FeedState> {
   }
 
   /** Null for a thread, which is loaded as a whole. */
-  get #reader(): Reader | null {
-    return this.props.thread === null ? this.props.context.app.chat.reader : null;
+  get #loader(): MessageLoader | null {
+    return this.props.thread === null ? this.props.context.app.chat.reader.messages : null;
   }
 
   readonly #jump = (sequence: number): void => void this.jumpTo(sequence);
@@ -310,8 +310,8 @@ export class Feed extends Component<FeedProps, FeedState> {
   #loadMore(): void {
     const { conversation, rows } = this.props;
     const { start, end } = this.#layout.range(this.#height);
-    if (conversation.window.hasOlder && start < nearRows) void this.#reader?.loadOlder();
-    if (conversation.window.hasNewer && end > rows.length - nearRows) void this.#reader?.loadNewer();
+    if (conversation.window.hasOlder && start < nearRows) void this.#loader?.loadOlder();
+    if (conversation.window.hasNewer && end > rows.length - nearRows) void this.#loader?.loadNewer();
   }
 
   #reportPosition(): void {

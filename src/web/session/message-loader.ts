@@ -1,0 +1,194 @@
+/** Loads the messages of the open conversation: the first ones, older and newer ones, and those around a target. */
+
+import type { Client } from '../../client/client.ts';
+import type { MessageEntry } from '../../protocol/requests.ts';
+import { type AppState, changeConversation, selectOpen } from '../model/app-state.ts';
+import { addressOrId, type Conversation, markIncomplete } from '../model/conversations.ts';
+import {
+  appendNewer,
+  appendReceived,
+  emptyWindow,
+  type MessageWindow,
+  newestWindow,
+  prependOlder,
+  windowAround,
+  withoutExpired,
+} from '../model/message-window.ts';
+import { LateChanges } from './late-changes.ts';
+import type { ReadMarks } from './read-marks.ts';
+import type { Store } from './store.ts';
+
+/** Messages per history request. */
+const messagesPerPage = 100;
+const messagesAround = 40;
+
+export class MessageLoader {
+  readonly lateChanges = new LateChanges();
+  readonly #client: Pick<Client, 'history'>;
+  readonly #store: Store<AppState>;
+  readonly #marks: ReadMarks;
+  /** Changes with each conversation or position shown, to discard responses for the previous one. */
+  #view = 0;
+
+  constructor(client: Pick<Client, 'history'>, store: Store<AppState>, marks: ReadMarks) {
+    this.#client = client;
+    this.#store = store;
+    this.#marks = marks;
+  }
+
+  /** Discards the responses that are still to come. */
+  cancel(): void {
+    this.#view += 1;
+  }
+
+  /** Loads what a conversation lacks when it is opened. */
+  async complete(conversation: Conversation): Promise<void> {
+    const {
+      window: { messages, hasNewer },
+      marker,
+      lastSequence,
+    } = conversation;
+    const lacksMarker = marker !== null && marker < (messages[0]?.sequence ?? 0);
+    if (hasNewer || lacksMarker || messages.length < Math.min(messagesPerPage, lastSequence)) {
+      await this.#loadFirst(conversation);
+    }
+  }
+
+  async loadOlder(): Promise<void> {
+    const open = this.#openConversation;
+    const before = open?.window.messages[0]?.sequence;
+    if (open === null || before === undefined || !open.window.hasOlder || this.#state.loading.older) return;
+    this.#setLoading('older', true);
+    const view = this.#view;
+    const messages = await this.history(open, { before, limit: messagesPerPage });
+    if (view !== this.#view) return;
+    if (messages !== null)
+      this.updateWindow(open.id, (window) => prependOlder(window, messages, messagesPerPage));
+    this.#setLoading('older', false);
+  }
+
+  async loadNewer(): Promise<void> {
+    const open = this.#openConversation;
+    const after = open?.window.messages.at(-1)?.sequence;
+    if (open === null || after === undefined || !open.window.hasNewer || this.#state.loading.newer) return;
+    this.#setLoading('newer', true);
+    const view = this.#view;
+    const messages = await this.history(open, { after, limit: messagesPerPage });
+    if (view !== this.#view) return;
+    const last = this.#openConversation?.lastSequence ?? 0;
+    if (messages !== null) this.updateWindow(open.id, (window) => appendNewer(window, messages, last));
+    this.#setLoading('newer', false);
+    this.#marks.markIfSeen();
+  }
+
+  async jumpToNewest(): Promise<void> {
+    const open = this.#openConversation;
+    if (open?.window.hasNewer !== true) return;
+    this.#view += 1;
+    await this.#loadFirst({ ...open, marker: null });
+  }
+
+  /** Loads the messages around this one. False if the message does not exist. */
+  async jumpTo(sequence: number): Promise<boolean> {
+    const open = this.#openConversation;
+    if (open === null) return false;
+    const isLoaded = (window: MessageWindow): boolean =>
+      window.messages.some((message) => message.sequence === sequence);
+    if (isLoaded(open.window)) return true;
+    const after = Math.max(0, sequence - messagesAround / 2);
+    this.#view += 1;
+    const view = this.#view;
+    this.#store.update((state) => ({ ...state, loading: { older: false, newer: false } }));
+    const messages = await this.history(open, { after, limit: messagesAround });
+    if (messages === null || view !== this.#view) return false;
+    const window = windowAround(messages, open.lastSequence);
+    this.updateWindow(open.id, () => window);
+    return isLoaded(window);
+  }
+
+  /** The node has skipped messages of this conversation. */
+  skipped(id: string): void {
+    this.lateChanges.addUnknown();
+    if (id !== this.#state.openId) return;
+    // Blocks `loadNewer` until `SkippedMessages` reopens the conversation.
+    this.#view += 1;
+    this.#setLoading('newer', true);
+  }
+
+  /** For loaded messages whose amendments the page may have missed. An open conversation is loaded again. */
+  discard(id: string): void {
+    const known = this.#state.conversations.get(id);
+    if (known === undefined || known.window.messages.length === 0) return;
+    this.updateWindow(id, () => emptyWindow);
+    if (id === this.#state.openId) this.reloadOpen();
+  }
+
+  /** The open conversation is blank if its load has failed. After every failed read, the list is reloaded. */
+  retryOpen(): void {
+    const open = this.#openConversation;
+    if (open?.window.messages.length !== 0 || open.lastSequence < open.firstSequence) return;
+    if (!this.#state.loading.older && !this.#state.loading.newer) void this.#loadFirst(open);
+  }
+
+  reloadOpen(): void {
+    const open = this.#openConversation;
+    if (open === null) return;
+    this.#view += 1;
+    this.#setLoading('newer', false);
+    void this.#loadFirst({ ...open, marker: null });
+  }
+
+  async #loadFirst(conversation: Conversation): Promise<void> {
+    const { id, marker, lastSequence } = conversation;
+    this.#setLoading('older', true);
+    const view = this.#view;
+    const isFar = marker !== null && lastSequence - marker >= messagesPerPage;
+    const messages = isFar
+      ? await this.history(conversation, {
+          after: Math.max(0, marker - messagesAround / 2),
+          limit: messagesPerPage,
+        })
+      : await this.history(conversation, { limit: messagesPerPage });
+    if (view !== this.#view) return;
+    this.#setLoading('older', false);
+    if (messages === null) return;
+    if (isFar) {
+      this.updateWindow(id, () => windowAround(messages, lastSequence));
+      return;
+    }
+    // Append the messages that arrived during the request.
+    this.updateWindow(id, (window) =>
+      markIncomplete(
+        window.messages.reduce(appendReceived, newestWindow(messages, messagesPerPage)),
+        this.#openConversation?.lastSequence ?? 0,
+      ),
+    );
+  }
+
+  history(
+    conversation: Conversation,
+    range: { readonly limit: number; readonly before?: number; readonly after?: number },
+  ): Promise<readonly MessageEntry[] | null> {
+    return this.lateChanges.applyTo(() => this.#client.history(addressOrId(conversation), range));
+  }
+
+  #setLoading(which: 'older' | 'newer', isLoading: boolean): void {
+    this.#store.update((state) => ({ ...state, loading: { ...state.loading, [which]: isLoading } }));
+  }
+
+  updateWindow(id: string, change: (window: MessageWindow) => MessageWindow): void {
+    const changed = (known: Conversation): Conversation => {
+      const window = withoutExpired(change(known.window), known.firstSequence);
+      return window === known.window ? known : { ...known, window };
+    };
+    this.#store.update((state) => changeConversation(state, id, changed));
+  }
+
+  get #openConversation(): Conversation | null {
+    return selectOpen(this.#state);
+  }
+
+  get #state(): AppState {
+    return this.#store.state;
+  }
+}
