@@ -4,6 +4,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import type { Client } from '../../client/client.ts';
 import type { ClientEvent } from '../../client/types.ts';
 import type { AppState } from '../model/app-state.ts';
+import { isStored } from '../model/conversations.ts';
 import { addTyping, applyPresence, removeTyping } from '../model/presence.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
@@ -27,7 +28,7 @@ export class Presence {
   /** One at a time: a repeated request could replace a later one. */
   readonly #requests = new Reloader(() => this.#request());
   /** Null unless contacts are watched. Another conversation brings other contacts. */
-  #watched: { readonly conversations: number; readonly direct: boolean } | null = null;
+  #watched: { readonly conversations: ReadonlySet<string>; readonly direct: boolean } | null = null;
   #watchesEverybody = false;
   #groupViews = 0;
   #linger: Timer | null = null;
@@ -65,8 +66,15 @@ export class Presence {
   }
 
   get #isCurrent(): boolean {
-    const { size } = this.#store.state.conversations;
-    return this.#watched?.conversations === size && this.#watched.direct === this.#isDirectEnough;
+    const watched = this.#watched;
+    return (
+      watched?.direct === this.#isDirectEnough && this.#storedIds.every((id) => watched.conversations.has(id))
+    );
+  }
+
+  /** A conversation brings a contact only once the cluster has it, which is after its first message. */
+  get #storedIds(): readonly string[] {
+    return [...this.#store.state.conversations.values()].filter(isStored).map(({ id }) => id);
   }
 
   get #isDirectEnough(): boolean {
@@ -75,12 +83,12 @@ export class Presence {
 
   /** The client repeats the last request on each new connection. */
   async #request(): Promise<void> {
-    const { isLargeTeam, conversations } = this.#store.state;
+    const { isLargeTeam } = this.#store.state;
     if (isLargeTeam) {
       if (this.#isCurrent) return;
       const before = this.#watched;
       const direct = this.#isDirectEnough;
-      this.#watched = { conversations: conversations.size, direct };
+      this.#watched = { conversations: new Set(this.#storedIds), direct };
       const outcome = await this.#client.ask({ op: 'watch', contacts: true, direct });
       if (outcome.kind === 'receipt') return;
       this.#watched = before;

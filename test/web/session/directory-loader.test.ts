@@ -2,6 +2,7 @@ import t from 'tap';
 import { limits } from '../../../src/base/limits.ts';
 import type { ClientEvent, EventListener } from '../../../src/client/types.ts';
 import { defaultSettings, initialState } from '../../../src/web/model/app-state.ts';
+import { type Conversation, newConversation } from '../../../src/web/model/conversations.ts';
 import { DirectoryLoader, smallTeamPeople } from '../../../src/web/session/directory-loader.ts';
 import { lingerMs, Presence } from '../../../src/web/session/presence.ts';
 import { Store } from '../../../src/web/session/store.ts';
@@ -165,6 +166,20 @@ t.test('presence: a page of a large team watches direct contacts, and asks once'
   await presence.watch();
   await presence.watch();
   t.same(asked, [{ op: 'watch', contacts: true, direct: true }]);
+});
+
+t.test('presence: a new partner is watched after the first message', async (t) => {
+  const { presence, asked, clock, store } = await largeTeam();
+  await presence.watch();
+  const requestsWith = async (conversation: Conversation) => {
+    asked.length = 0;
+    store.set({ conversations: new Map([[conversation.id, conversation]]) });
+    await clock.advance(0);
+    return asked.length;
+  };
+  t.equal(await requestsWith(newConversation('p1')), 0, 'the cluster does not know it yet');
+  t.equal(await requestsWith(newConversation('p1', 'd:1:2')), 1);
+  t.equal(await requestsWith(newConversation('p1', 'd:1:2')), 0);
 });
 
 t.test('presence: groups are followed while views need them, and for a while afterwards', async (t) => {
