@@ -26,11 +26,11 @@ export class MessageLoader {
   readonly lateChanges = new LateChanges();
   readonly #client: Pick<Client, 'history'>;
   readonly #store: Store<AppState>;
-  readonly #marks: ReadMarks;
+  readonly #marks: Pick<ReadMarks, 'markIfSeen'>;
   /** Changes with each conversation or position shown, to discard responses for the previous one. */
   #view = 0;
 
-  constructor(client: Pick<Client, 'history'>, store: Store<AppState>, marks: ReadMarks) {
+  constructor(client: Pick<Client, 'history'>, store: Store<AppState>, marks: Pick<ReadMarks, 'markIfSeen'>) {
     this.#client = client;
     this.#store = store;
     this.#marks = marks;
@@ -39,6 +39,7 @@ export class MessageLoader {
   /** Discards the responses that are still to come. */
   cancel(): void {
     this.#view += 1;
+    this.#store.set({ loading: { older: false, newer: false } });
   }
 
   /** Loads what a conversation lacks when it is opened. */
@@ -62,8 +63,12 @@ export class MessageLoader {
     const view = this.#view;
     const messages = await this.history(open, { before, limit: messagesPerPage });
     if (view !== this.#view) return;
-    if (messages !== null)
-      this.updateWindow(open.id, (window) => prependOlder(window, messages, messagesPerPage));
+    // The first load or a jump may have replaced the window.
+    this.updateWindow(open.id, (window) =>
+      messages !== null && window.messages[0]?.sequence === before
+        ? prependOlder(window, messages, messagesPerPage)
+        : window,
+    );
     this.#setLoading('older', false);
   }
 
@@ -75,8 +80,11 @@ export class MessageLoader {
     const view = this.#view;
     const messages = await this.history(open, { after, limit: messagesPerPage });
     if (view !== this.#view) return;
-    const last = this.#openConversation?.lastSequence ?? 0;
-    if (messages !== null) this.updateWindow(open.id, (window) => appendNewer(window, messages, last));
+    this.updateWindow(open.id, (window, last) =>
+      messages !== null && window.messages.at(-1)?.sequence === after
+        ? appendNewer(window, messages, last)
+        : window,
+    );
     this.#setLoading('newer', false);
     this.#marks.markIfSeen();
   }
@@ -84,7 +92,7 @@ export class MessageLoader {
   async jumpToNewest(): Promise<void> {
     const open = this.#openConversation;
     if (open?.window.hasNewer !== true) return;
-    this.#view += 1;
+    this.cancel();
     await this.#loadFirst({ ...open, marker: null });
   }
 
@@ -92,18 +100,16 @@ export class MessageLoader {
   async jumpTo(sequence: number): Promise<boolean> {
     const open = this.#openConversation;
     if (open === null) return false;
-    const isLoaded = (window: MessageWindow): boolean =>
-      window.messages.some((message) => message.sequence === sequence);
-    if (isLoaded(open.window)) return true;
+    const isAmong = (messages: readonly MessageEntry[]): boolean =>
+      messages.some((message) => message.sequence === sequence);
+    if (isAmong(open.window.messages)) return true;
     const after = Math.max(0, sequence - messagesAround / 2);
-    this.#view += 1;
+    this.cancel();
     const view = this.#view;
-    this.#store.update((state) => ({ ...state, loading: { older: false, newer: false } }));
     const messages = await this.history(open, { after, limit: messagesAround });
     if (messages === null || view !== this.#view) return false;
-    const window = windowAround(messages, open.lastSequence);
-    this.updateWindow(open.id, () => window);
-    return isLoaded(window);
+    this.updateWindow(open.id, (_window, last) => windowAround(messages, last));
+    return isAmong(messages);
   }
 
   /** The node has skipped messages of this conversation. */
@@ -111,7 +117,7 @@ export class MessageLoader {
     this.lateChanges.addUnknown();
     if (id !== this.#state.openId) return;
     // Blocks `loadNewer` until `SkippedMessages` reopens the conversation.
-    this.#view += 1;
+    this.cancel();
     this.#setLoading('newer', true);
   }
 
@@ -133,8 +139,7 @@ export class MessageLoader {
   reloadOpen(): void {
     const open = this.#openConversation;
     if (open === null) return;
-    this.#view += 1;
-    this.#setLoading('newer', false);
+    this.cancel();
     void this.#loadFirst({ ...open, marker: null });
   }
 
@@ -153,15 +158,12 @@ export class MessageLoader {
     this.#setLoading('older', false);
     if (messages === null) return;
     if (isFar) {
-      this.updateWindow(id, () => windowAround(messages, lastSequence));
+      this.updateWindow(id, (_window, last) => windowAround(messages, last));
       return;
     }
     // Append the messages that arrived during the request.
-    this.updateWindow(id, (window) =>
-      markIncomplete(
-        window.messages.reduce(appendReceived, newestWindow(messages, messagesPerPage)),
-        this.#openConversation?.lastSequence ?? 0,
-      ),
+    this.updateWindow(id, (window, last) =>
+      markIncomplete(window.messages.reduce(appendReceived, newestWindow(messages, messagesPerPage)), last),
     );
   }
 
@@ -176,9 +178,10 @@ export class MessageLoader {
     this.#store.update((state) => ({ ...state, loading: { ...state.loading, [which]: isLoading } }));
   }
 
-  updateWindow(id: string, change: (window: MessageWindow) => MessageWindow): void {
+  /** `change` gets the window and the last sequence as they are now: both can change during a request. */
+  updateWindow(id: string, change: (window: MessageWindow, last: number) => MessageWindow): void {
     const changed = (known: Conversation): Conversation => {
-      const window = withoutExpired(change(known.window), known.firstSequence);
+      const window = withoutExpired(change(known.window, known.lastSequence), known.firstSequence);
       return window === known.window ? known : { ...known, window };
     };
     this.#store.update((state) => changeConversation(state, id, changed));

@@ -144,7 +144,6 @@ export class Reader {
       conversations: replaceConversation(state.conversations, conversation),
       openId: conversation.id,
       isUnknownGroup: false,
-      loading: { older: false, newer: false },
       composerMode: { kind: 'new' },
     }));
     await this.messages.complete(conversation);
