@@ -2,6 +2,7 @@
  * After recovery every client makes every kind of request once more, and none may be refused. This detects a cluster that keeps refusing
  * after its faults are over.
  */
+import { limits } from '../../src/base/limits.ts';
 import type { Violation } from '../checkers/history.ts';
 import { checkRefusals, type FaultTimes } from '../checkers/refusals.ts';
 import { type Actor, GROUP } from './actor.ts';
@@ -26,13 +27,14 @@ const noFaults: FaultTimes = { sinceMs: null, fullSinceMs: null, giveUpMs: 0 };
 const TIMEOUT_MS = 10_000;
 
 /**
- * Call it before the round. A line is not repeated, so one that a fault has lost stays open until it times out, and can fill a small send
- * window meanwhile. `checkRun` judges its answer.
+ * Call it before the round. A proposal that a fault has lost stays open until it times out, and can fill a small send window meanwhile.
+ * A line is not repeated, so it stays open too; `checkRun` judges its answer.
  */
-export async function awaitLostLines({
-  world,
-  records,
-}: Pick<Participants, 'world' | 'records'>): Promise<void> {
+export async function awaitLostRequests(
+  { world, records }: Pick<Participants, 'world' | 'records'>,
+  healedMs: number,
+): Promise<void> {
+  await world.run(Math.max(world.nowMs, healedMs + limits.operationMs), () => false);
   const { open } = records.answers;
   for (const request of open) {
     const endMs = request.requestedAtMs + TIMEOUT_MS;

@@ -5,7 +5,7 @@ import { seededRandom } from '../../src/base/prng.ts';
 import { Actor, GROUP } from './actor.ts';
 import { ClientNetwork } from './client-network.ts';
 import { clientOptionsOf } from './client-options.ts';
-import { awaitLostLines, requestEverythingAgain } from './closing-round.ts';
+import { awaitLostRequests, requestEverythingAgain } from './closing-round.ts';
 import { checkRun } from './final-checks.ts';
 import { Host } from './host.ts';
 import { Injector } from './injector.ts';
@@ -259,7 +259,7 @@ export class Run {
     await this.#waitUntilQuiet();
     if (watch.findings.length > 0) return;
     for (const violation of await checkReadMarks(this)) watch.report(violation);
-    await awaitLostLines(this);
+    await awaitLostRequests(this, this.plan.endMs);
     const { maxSessions } = this.plan;
     // Sessions may have expired during a long outage, which only the next entry reveals. At the limit, each new one displaces another.
     for (let round = 0; round <= (maxSessions ?? 0); round++) {

@@ -121,7 +121,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/web/session/directory-loader.ts': { smallTeamPeople: [1, 8] },
   'src/web/session/followed-threads.ts': { maxSingleLoads: [0, 1] },
   'src/web/session/groups.ts': { maxSingleLoads: [0, 1] },
-  'src/web/session/message-loader.ts': { messagesPerPage: [3, 6] },
+  'src/web/session/message-loader.ts': { messagesPerPage: [3, 6], messagesAround: [2, 2] },
   'src/web/session/previews.ts': { maxPreviews: [0, 2], 'maxPreviewMessages.unread': few },
   'src/web/session/reader.ts': { maxClosedMessages: few },
   'src/web/session/reload-events.ts': { smallGroupMembers: [0, 1] },
