@@ -157,6 +157,9 @@ export class DirectoryLoader {
   }
 
   #remove(names: readonly string[]): void {
+    // The list of a large team is empty, and may arrive after lookups.
+    for (const name of names.map((each) => each.toLowerCase()))
+      if (this.#lookups.get(name) === loaded) this.#lookups.delete(name);
     const people = withoutPeople(this.#store.state.people, names);
     if (people !== this.#store.state.people) this.#store.set({ people });
   }

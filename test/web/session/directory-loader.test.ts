@@ -16,10 +16,13 @@ type Request = Partial<
 function pageOf(accounts: number) {
   const names = Array.from({ length: accounts }, (_, at) => `p${at}`);
   const node = { names, displayName: 'listed', isOld: false, isDown: false };
+  /** The next requests wait for these. */
+  const delays: Promise<void>[] = [];
   const listeners: EventListener[] = [];
   const asked: Request[] = [];
   const ask = async (request: Request) => {
     asked.push(request);
+    if (delays.length > 0) await delays.shift();
     const { user, users = user, pattern = '', match = pattern, limit, maxAccounts = names.length } = request;
     if (node.isDown) return { kind: 'rejection', code: 'UNAVAILABLE' };
     if (node.isOld && ['users', 'match', 'maxAccounts', 'contacts'].some((key) => key in request))
@@ -38,6 +41,7 @@ function pageOf(accounts: number) {
     clock,
     store,
     asked,
+    delays,
     loader: new DirectoryLoader(client, store),
     presence: new Presence(client, store, clock),
     shown: (name: string) => store.state.people.get(name)?.displayName,
@@ -119,6 +123,23 @@ t.test(
     );
   },
 );
+
+t.test('directory: a name is asked for again if the empty list of a large team comes after it', async (t) => {
+  const { loader, delays, shown, tell } = pageOf(2 * smallTeamPeople);
+  const [first, second] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  delays.push(first.promise, second.promise);
+  tell({ ev: 'changed', what: 'person', person: { name: 'p1' } });
+  void loader.reload();
+  void loader.lookUp('p1');
+  await settle();
+  void loader.reload();
+  for (const { resolve } of [first, second]) {
+    resolve();
+    await settle();
+  }
+  await loader.lookUp('p1');
+  t.equal(shown('p1'), 'listed');
+});
 
 t.test('directory: a search skips outdated texts, and adds the contacts', async (t) => {
   const { loader, asked, shown, tell } = await largeTeam();
