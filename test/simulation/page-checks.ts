@@ -23,7 +23,10 @@ export async function checkPages(world: World, pages: readonly PageUser[]): Prom
   const texts: string[] = [];
   let open = pages.length;
   for (const page of pages) {
-    void findDifferences(page)
+    void findDifferences(
+      page,
+      pages.filter(({ name }) => name === page.name),
+    )
       .catch((error: unknown) => [String(error)])
       .then((found) => {
         open--;
@@ -35,9 +38,10 @@ export async function checkPages(world: World, pages: readonly PageUser[]): Prom
   return texts.map((text) => ({ kind: 'wrong-page', text }));
 }
 
-async function findDifferences(page: PageUser): Promise<readonly string[]> {
+/** `own`: all pages of its user. */
+async function findDifferences(page: PageUser, own: readonly PageUser[]): Promise<readonly string[]> {
   const found: string[] = [];
-  for await (const [what, ...lists] of comparisonsOf(page)) {
+  for await (const [what, ...lists] of comparisonsOf(page, own)) {
     const [shown = [], stored = []] = lists.map((list) => list.map((item) => JSON.stringify(item)));
     const at = [...shown, undefined].findIndex((item, place) => item !== stored[place]);
     if (at >= 0) found.push(`${what} has ${shown[at] ?? 'nothing'} instead of ${stored[at] ?? 'nothing'}`);
@@ -45,7 +49,8 @@ async function findDifferences(page: PageUser): Promise<readonly string[]> {
   return found;
 }
 
-async function* comparisonsOf({ app, directMessages }: PageUser): AsyncGenerator<Comparison> {
+async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGenerator<Comparison> {
+  const { app } = page;
   const { client } = app;
   const { state } = app.store;
   const known = [...state.conversations.values()].filter(isStored);
@@ -64,8 +69,9 @@ async function* comparisonsOf({ app, directMessages }: PageUser): AsyncGenerator
   yield* compareDirectory(app);
   const visible = state.outbox.filter(({ to }) => known.some(({ name }) => name === to));
   yield ['the outbox', visible.filter((entry) => entry.state.kind !== 'refused'), []];
-  for (const conversation of known) yield* compareMessages(app, conversation);
-  yield ['the count of its direct messages', [await countDirect(app, known)], [directMessages]];
+  for (const conversation of known) yield* compareMessages(page, conversation);
+  const written = own.reduce((sum, each) => sum + each.directMessages - countRefused(each.app), 0);
+  yield ['the count of its direct messages', [await countDirect(app, known)], [written]];
   const { threads } = await answerTo(client.ask({ op: 'threads' }));
   const [shown = [], stored = []] = [state.followedThreads, threads].map((list) =>
     list.map(({ root, unread }) => [root.conversation, ...formOf(root), unread]).sort(),
@@ -82,7 +88,14 @@ function listed({
   people,
   preferences,
 }: Conversation | ConversationEntry): readonly unknown[] {
-  return [name, lastSequence, unread, people ?? null, preferences?.section ?? ''];
+  return [
+    name,
+    lastSequence,
+    unread,
+    people ?? null,
+    preferences?.section ?? '',
+    preferences?.unreadFrom ?? 0,
+  ];
 }
 
 /** The page need not know everybody, since a registration causes no event. In a large team, it knows only those whom it shows. */
@@ -115,11 +128,13 @@ async function* compareDirectory(app: App): AsyncGenerator<Comparison> {
   yield ['the list of groups', own, joined];
 }
 
-/** The user's messages that are stored, or shown as refused. */
+function countRefused({ store }: App): number {
+  return store.state.outbox.filter(({ to, state }) => state.kind === 'refused' && !to.startsWith('#')).length;
+}
+
+/** The user's messages that are stored. */
 async function countDirect({ client, store }: App, known: readonly Conversation[]): Promise<number> {
-  let count = store.state.outbox.filter(
-    ({ to, state }) => state.kind === 'refused' && !to.startsWith('#'),
-  ).length;
+  let count = 0;
   for (const { id } of known.filter(({ kind }) => kind === 'direct')) {
     const { messages } = await answerTo(client.history(id, { limit: 10_000 }));
     count += messages.filter(({ from }) => from === store.state.me).length;
@@ -128,7 +143,7 @@ async function countDirect({ client, store }: App, known: readonly Conversation[
 }
 
 async function* compareMessages(
-  { client, store }: App,
+  { app: { client, store }, device }: PageUser,
   { id, window, read, isMentioned }: Conversation,
 ): AsyncGenerator<Comparison> {
   const { messages } = await answerTo(client.history(id, { limit: 10_000 }));
@@ -141,9 +156,8 @@ async function* compareMessages(
   // The page may keep the mark of a mention that was edited or deleted.
   if (messages.slice(read).some(mentions)) yield [`the mark for mentions in ${id}`, [isMentioned], [true]];
   const own = messages
-    .filter(({ from }) => from === store.state.me)
-    .map(({ text }) => Number.parseInt(text, 10))
-    .filter(Number.isInteger);
+    .filter(({ text }) => text.includes(device))
+    .map(({ text }) => Number.parseInt(text, 10));
   yield [`the order of its messages in ${id}`, own, [...new Set(own)].sort((a, b) => a - b)];
 }
 

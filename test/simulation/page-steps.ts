@@ -1,5 +1,13 @@
 /** Who uses a chat page, and what they do there. */
+import type { Profile } from './profiles.ts';
+
 export const PAGE_USERS = ['pia', 'quin', 'rob'] as const;
+
+/** The user of each page. */
+export function pagesOf({ hasPages, hasSecondDevice }: Profile): readonly string[] {
+  if (hasPages !== true) return [];
+  return hasSecondDevice === true ? [...PAGE_USERS, PAGE_USERS[0]] : PAGE_USERS;
+}
 
 /** Relative frequencies. */
 export const pageSteps = {
@@ -15,6 +23,9 @@ export const pageSteps = {
   'scroll-up': 2,
   jump: 2,
   'jump-to-newest': 1,
+  overview: 1,
+  'mark-unread': 1,
+  'mark-read': 1,
   join: 3,
   leave: 1,
   remove: 1,

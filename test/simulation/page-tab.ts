@@ -40,7 +40,13 @@ export class PageTab {
     };
     this.app = App.open(this.#ports, { startsAtLogin: true });
     actAsViews(this.app, null);
-    void this.app.register(user, PASSWORD, {});
+    void this.#enter(user);
+  }
+
+  async #enter(user: string): Promise<void> {
+    const { app } = this;
+    const reply = await app.register(user, PASSWORD, {});
+    if (reply.kind === 'rejection' && reply.code === 'NAME_TAKEN') await app.login(user, PASSWORD);
   }
 
   reload(): void {

@@ -12,6 +12,8 @@ const ROOMS = ['red', 'green', 'blue'];
 
 export class PageUser {
   readonly name: string;
+  /** Marks the texts from this page. */
+  readonly device: string;
   /** Direct messages that the page has accepted. */
   directMessages = 0;
   readonly #tab: PageTab;
@@ -20,6 +22,7 @@ export class PageUser {
 
   constructor(name: string, place: ClientPlace) {
     this.name = name;
+    this.device = ` from ${place.host.number}`;
     const options = clientOptionsOf(place);
     this.#tab = new PageTab(name, options);
     this.#visitor = new PageVisitor(options);
@@ -40,7 +43,7 @@ export class PageUser {
 
   #write(destination: Destination): void {
     const mention = ++this.#written % 5 === 0 ? ' @all' : '';
-    const isAccepted = this.app.sendText(destination, `${this.#written}${mention}`);
+    const isAccepted = this.app.sendText(destination, `${this.#written}${this.device}${mention}`);
     if (isAccepted && !destination.to.startsWith('#')) this.directMessages++;
   }
 
@@ -66,6 +69,10 @@ export class PageUser {
       'scroll-up': () => chat.reader.messages.loadOlder(),
       jump: () => chat.reader.messages.jumpTo(1 + (which % (open?.lastSequence || 1))),
       'jump-to-newest': () => chat.reader.messages.jumpToNewest(),
+      overview: () => chat.router.show({ kind: 'unread' }),
+      'mark-unread': () =>
+        open !== null && isStored(open) && chat.organizer.markUnread({ conversation, sequence }),
+      'mark-read': () => chat.organizer.markRead([...store.state.conversations.values()].filter(isStored)),
       join: () => chat.groups.change({ op: 'join-group', group: room, create: true }),
       leave: () => chat.groups.change({ op: 'leave-group', group }),
       remove: () => chat.groups.change({ op: 'remove-member', group, user }),

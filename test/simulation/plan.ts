@@ -6,7 +6,7 @@ import type { CompactionSettings } from '../../src/replication/replica/compactio
 import type { EngineTimings } from '../../src/replication/replica/driver.ts';
 import { crowdSizes } from './bystanders.ts';
 import { type Fault, type FaultKind, type PlannedFault, rareWrites } from './faults.ts';
-import { PAGE_USERS, type PageStep, pageSteps } from './page-steps.ts';
+import { type PageStep, pageSteps, pagesOf } from './page-steps.ts';
 import { type ProfileName, profiles } from './profiles.ts';
 
 export type Amendment = 'edit' | 'delete' | 'react';
@@ -141,7 +141,7 @@ function withPages(plan: Plan, random: Random): Plan {
       step: steps[random.below(steps.length)] ?? 'write',
       which: random.below(1_000),
     } as const;
-    actions.push({ atMs, actor: random.below(PAGE_USERS.length), action });
+    actions.push({ atMs, actor: random.below(pagesOf(profiles[plan.profile]).length), action });
   }
   return { ...plan, actions, sessionIdleMs: limits.sessionIdleMs };
 }

@@ -21,6 +21,7 @@ export const profileNames = [
   'files',
   'crowd',
   'pages',
+  'devices',
   'purges',
   'proxy',
   'everything',
@@ -48,6 +49,8 @@ export interface Profile {
   readonly isCrowded?: true;
   /** People also use the chat page. */
   readonly hasPages?: true;
+  /** One of those people has two pages. */
+  readonly hasSecondDevice?: true;
   /** Bots write to those people and delete their accounts, which takes several entries. */
   readonly hasBots?: true;
   /** Clients reach the nodes only through a proxy. */
@@ -179,6 +182,7 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
   /** Events are deferred or delivered in slices, and clients are patient. */
   crowd: { faults: all, pick: 0.5, everyMs: 3_500, amends: true, marksRead: true, isCrowded: true },
   pages: { faults: all, pick: 0.5, everyMs: 3_500, hasPages: true },
+  devices: { faults: all, pick: 0.5, everyMs: 3_500, hasPages: true, hasSecondDevice: true },
   purges: { faults: all, pick: 0.7, everyMs: 2_000, hasPages: true, hasBots: true, hasShortLog: true },
   proxy: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true, hasProxy: true },
   everything: { faults: all, pick: 0.5, everyMs: 3_500 },

@@ -14,7 +14,7 @@ import { MajorityWatch } from './majority-watch.ts';
 import { PeerNetwork } from './network.ts';
 import { Operator } from './operator.ts';
 import { runBots } from './page-bot.ts';
-import { PAGE_USERS } from './page-steps.ts';
+import { pagesOf } from './page-steps.ts';
 import { PageUser } from './page-user.ts';
 import type { ClientAction, Plan } from './plan.ts';
 import { profiles } from './profiles.ts';
@@ -121,7 +121,7 @@ export class Run {
         marksRead: profiles[plan.profile].marksRead === true,
       });
     });
-    this.pages = (profiles[plan.profile].hasPages === true ? PAGE_USERS : []).map((name, i) => {
+    this.pages = pagesOf(profiles[plan.profile]).map((name, i) => {
       const host = new Host(world, 24 + i, name, { wallSkewMs: 0, rate: 1 });
       return new PageUser(name, { host, network: clients, ports, random: stream(24 + i) });
     });
