@@ -14,6 +14,7 @@ import {
   windowAround,
   withoutExpired,
 } from '../model/message-window.ts';
+import { countReply } from '../model/threads.ts';
 import { LateChanges } from './late-changes.ts';
 import type { ReadMarks } from './read-marks.ts';
 import type { Store } from './store.ts';
@@ -80,9 +81,10 @@ export class MessageLoader {
     const view = this.#view;
     const messages = await this.history(open, { after, limit: messagesPerPage });
     if (view !== this.#view) return;
+    // Replies from a time when the user was no member are not delivered, so they are not counted yet.
     this.updateWindow(open.id, (window, last) =>
       messages !== null && window.messages.at(-1)?.sequence === after
-        ? appendNewer(window, messages, last)
+        ? messages.reduce(countReply, appendNewer(window, messages, last))
         : window,
     );
     this.#setLoading('newer', false);

@@ -10,7 +10,9 @@ import { settle } from '../../harness/virtual-clock.ts';
 import { message } from '../model/samples.ts';
 
 const id = 'd:1:2';
-const stored = Array.from({ length: 1_000 }, (_, at) => message({ sequence: at + 1 }));
+const stored = Array.from({ length: 1_000 }, (_, at) =>
+  message({ sequence: at + 1, ...(at === 20 && { thread: 1 }) }),
+);
 
 /** Shows ten of the stored messages. The node answers when the test says so. */
 function pageFrom(first: number) {
@@ -76,4 +78,11 @@ t.test('messages: one that arrives during a jump is known to be missing', async 
   store.update((state) => changeConversation(state, id, (known) => ({ ...known, lastSequence: 1_001 })));
   t.same(await answer(), [971, 1_000, 30]);
   t.ok(shown().hasNewer);
+});
+
+t.test('messages: a loaded reply counts at its root, although it was never delivered', async (t) => {
+  const { loader, shown, answer } = pageFrom(1);
+  void loader.loadNewer();
+  await answer();
+  t.match(shown().messages[0]?.replies, { count: 1, last: 21 });
 });
