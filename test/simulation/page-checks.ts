@@ -5,6 +5,7 @@ import { selectOpen } from '../../src/web/model/app-state.ts';
 import { type Conversation, isStored } from '../../src/web/model/conversations.ts';
 import type { App } from '../../src/web/session/app.ts';
 import { firstMembers } from '../../src/web/session/details-loader.ts';
+import { maxListed } from '../../src/web/session/followed-threads.ts';
 import type { Violation } from '../checkers/history.ts';
 import { partnersOf } from './page-tab.ts';
 import type { PageUser } from './page-user.ts';
@@ -72,8 +73,9 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
   for (const conversation of known) yield* compareMessages(page, conversation);
   const written = own.reduce((sum, each) => sum + each.directMessages - countRefused(each.app), 0);
   yield ['the count of its direct messages', [await countDirect(app, known)], [written]];
-  const { threads } = await answerTo(client.ask({ op: 'threads' }));
-  const [shown = [], stored = []] = [state.followedThreads, threads].map((list) =>
+  const { threads } = await answerTo(client.ask({ op: 'threads', limit: maxListed }));
+  // A further one is, or was, open.
+  const [shown = [], stored = []] = [state.followedThreads.slice(0, maxListed), threads].map((list) =>
     list.map(({ root, unread }) => [root.conversation, ...formOf(root), unread]).sort(),
   );
   yield ['the list of threads', shown, stored];

@@ -119,7 +119,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/web/model/message-window.ts': { maxLoadedMessages: [8, 16] },
   'src/web/session/details-loader.ts': { firstMembers: [1, 2] },
   'src/web/session/directory-loader.ts': { smallTeamPeople: [1, 8] },
-  'src/web/session/followed-threads.ts': { maxSingleLoads: [0, 1] },
+  'src/web/session/followed-threads.ts': { maxSingleLoads: [0, 1], maxListed: few },
   'src/web/session/groups.ts': { maxSingleLoads: [0, 1] },
   'src/web/session/message-loader.ts': { messagesPerPage: [3, 6], messagesAround: [2, 2] },
   'src/web/session/previews.ts': { maxPreviews: [0, 2], 'maxPreviewMessages.unread': few },

@@ -12,7 +12,7 @@ import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
 
 const maxSingleLoads = 20;
-const maxListed = limits.historyDefaultMessages;
+export const maxListed = limits.historyDefaultMessages;
 
 export class FollowedThreads {
   readonly #client: Pick<Client, 'ask'>;
@@ -60,7 +60,7 @@ export class FollowedThreads {
     const roots = this.#outdated;
     this.#outdated = new Map();
     if (roots !== null && roots.size <= maxSingleLoads && (await this.#loadSome([...roots.values()]))) return;
-    const outcome = await this.#client.ask({ op: 'threads' });
+    const outcome = await this.#client.ask({ op: 'threads', limit: maxListed });
     if (outcome.kind !== 'receipt') {
       this.#outdated = null;
       return;
