@@ -74,7 +74,7 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
   const written = own.reduce((sum, each) => sum + each.directMessages - countRefused(each.app), 0);
   yield ['the count of its direct messages', [await countDirect(app, known)], [written]];
   const { threads } = await answerTo(client.ask({ op: 'threads', limit: maxListed }));
-  // A further one is, or was, open.
+  // Beyond the limit, the page may also keep a thread that was opened.
   const [shown = [], stored = []] = [state.followedThreads.slice(0, maxListed), threads].map((list) =>
     list.map(({ root, unread }) => [root.conversation, ...formOf(root), unread]).sort(),
   );

@@ -157,7 +157,7 @@ export class DirectoryLoader {
   }
 
   #remove(names: readonly string[]): void {
-    // The list of a large team is empty, and may arrive after lookups.
+    // A large team's list is empty and can remove people who were just looked up. They must be looked up again.
     for (const name of names.map((each) => each.toLowerCase()))
       if (this.#lookups.get(name) === loaded) this.#lookups.delete(name);
     const people = withoutPeople(this.#store.state.people, names);

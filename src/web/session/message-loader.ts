@@ -8,6 +8,7 @@ import {
   appendNewer,
   appendReceived,
   emptyWindow,
+  findMessage,
   type MessageWindow,
   newestWindow,
   prependOlder,
@@ -44,7 +45,7 @@ export class MessageLoader {
   }
 
   /** Loads what a conversation lacks when it is opened. */
-  async complete(conversation: Conversation): Promise<void> {
+  async loadMissing(conversation: Conversation): Promise<void> {
     const {
       window: { messages, hasNewer },
       marker,
@@ -81,7 +82,7 @@ export class MessageLoader {
     const view = this.#view;
     const messages = await this.history(open, { after, limit: messagesPerPage });
     if (view !== this.#view) return;
-    // Replies from a time when the user was no member are not delivered, so they are not counted yet.
+    // Replies written while the user was not a member are never delivered, so they are counted here.
     this.updateWindow(open.id, (window, last) =>
       messages !== null && window.messages.at(-1)?.sequence === after
         ? messages.reduce(countReply, appendNewer(window, messages, last))
@@ -102,20 +103,18 @@ export class MessageLoader {
   async jumpTo(sequence: number): Promise<boolean> {
     const open = this.#openConversation;
     if (open === null) return false;
-    const isAmong = (messages: readonly MessageEntry[]): boolean =>
-      messages.some((message) => message.sequence === sequence);
-    if (isAmong(open.window.messages)) return true;
+    if (findMessage(open.window, sequence) !== null) return true;
     const after = Math.max(0, sequence - messagesAround / 2);
     this.cancel();
     const view = this.#view;
     const messages = await this.history(open, { after, limit: messagesAround });
     if (messages === null || view !== this.#view) return false;
     this.updateWindow(open.id, (_window, last) => windowAround(messages, last));
-    return isAmong(messages);
+    return messages.some((message) => message.sequence === sequence);
   }
 
   /** The node has skipped messages of this conversation. */
-  skipped(id: string): void {
+  onSkipped(id: string): void {
     this.lateChanges.addUnknown();
     if (id !== this.#state.openId) return;
     // Blocks `loadNewer` until `SkippedMessages` reopens the conversation.

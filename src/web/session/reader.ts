@@ -146,7 +146,7 @@ export class Reader {
       isUnknownGroup: false,
       composerMode: { kind: 'new' },
     }));
-    await this.messages.complete(conversation);
+    await this.messages.loadMissing(conversation);
   }
 
   leave(): void {
@@ -218,7 +218,7 @@ export class Reader {
           this.messages.discard(event.conversation);
         return;
       case 'skipped':
-        this.messages.skipped(event.conversation);
+        this.messages.onSkipped(event.conversation);
         return;
       case 'missed':
       case 'presence':

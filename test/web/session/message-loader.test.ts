@@ -48,7 +48,7 @@ function pageFrom(first: number) {
 
 t.test('messages: newer ones are not appended to a window that the first load has replaced', async (t) => {
   const { loader, conversation, answer } = pageFrom(980);
-  void loader.complete({ ...conversation, marker: 121 });
+  void loader.loadMissing({ ...conversation, marker: 121 });
   void loader.loadNewer();
   t.same(await answer(), [102, 201, 100]);
   void loader.loadNewer();
