@@ -1,6 +1,7 @@
 /** The login page and the dialogs: accessibility and focus. */
 import type { Page } from 'playwright-core';
 import t from 'tap';
+import { NativeClient } from '../harness/native-client.ts';
 import { violationsOf } from './support/accessibility.ts';
 import { inBrowser } from './support/browser-cluster.ts';
 import { jumpTo, registerOn, say } from './support/steps.ts';
@@ -112,6 +113,34 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
     await press(/^Group details/);
     await page.getByRole('tab', { name: 'Integrations' }).click();
     await t.resolves(alert.waitFor(), 'the webhooks');
+    await page.close();
+  });
+
+  t.test('page: a conversation that could not be loaded says so, and loads on request', async (t) => {
+    const writer = await NativeClient.join(env.cluster.node(1).httpPort, 'max');
+    t.teardown(() => writer.close());
+    const { page } = await registerOn(env, 'lea', 1);
+    for (const text of ['first', 'second']) await writer.change({ op: 'send', to: 'lea', text });
+    await jumpTo(page, 'max');
+    const first = page.getByRole('article').filter({ hasText: 'first' });
+    await first.waitFor();
+    await page.getByRole('link', { name: /^max.*unread/ }).waitFor({ state: 'detached' });
+    let isFailing = true;
+    await page.routeWebSocket(/\/ws\b/, (socket) => {
+      const server = socket.connectToServer();
+      socket.onMessage((frame) =>
+        server.send(
+          isFailing ? `${frame}`.replaceAll('"op":"history"', '"op":"members","group":"missing"') : frame,
+        ),
+      );
+    });
+    await page.reload();
+    const alert = page.getByRole('alert').filter({ hasText: 'The messages could not be loaded.' });
+    await alert.waitFor();
+    isFailing = false;
+    await alert.getByRole('button').click();
+    await first.waitFor();
+    t.equal(await alert.count(), 0);
     await page.close();
   });
 

@@ -99,6 +99,8 @@ export interface AppState {
   readonly isUnknownGroup: boolean;
   readonly ownership: Ownership;
   readonly loading: { readonly older: boolean; readonly newer: boolean };
+  /** Messages of the open conversation could not be loaded. */
+  readonly hasLoadFailed: boolean;
   readonly composerMode: ComposerMode;
   /** Counts how often the open conversation was opened again, which resets its scroll position. */
   readonly reopenings: number;
@@ -148,6 +150,7 @@ export function initialState(settings: Settings): AppState {
     isUnknownGroup: false,
     ownership: noOwnership,
     loading: { older: false, newer: false },
+    hasLoadFailed: false,
     composerMode: { kind: 'new' },
     reopenings: 0,
     scrollTarget: null,

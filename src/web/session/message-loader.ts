@@ -31,6 +31,8 @@ export class MessageLoader {
   readonly #marks: Pick<ReadMarks, 'markIfSeen'>;
   /** Changes with each conversation or position shown, to discard responses for the previous one. */
   #view = 0;
+  /** Repeats a failed load. The view asks for older and newer messages again by itself, if it still needs them. */
+  #repeat: (() => Promise<void>) | null = null;
 
   constructor(client: Pick<Client, 'history'>, store: Store<AppState>, marks: Pick<ReadMarks, 'markIfSeen'>) {
     this.#client = client;
@@ -42,6 +44,7 @@ export class MessageLoader {
   cancel(): void {
     this.#view += 1;
     this.#store.set({ loading: { older: false, newer: false } });
+    this.#clearFailure();
   }
 
   /** Loads what a conversation lacks when it is opened. */
@@ -60,11 +63,12 @@ export class MessageLoader {
   async loadOlder(): Promise<void> {
     const open = this.#openConversation;
     const before = open?.window.messages[0]?.sequence;
-    if (open === null || before === undefined || !open.window.hasOlder || this.#state.loading.older) return;
+    if (open === null || before === undefined || !open.window.hasOlder || !this.#mayLoad('older')) return;
     this.#setLoading('older', true);
     const view = this.#view;
     const messages = await this.history(open, { before, limit: messagesPerPage });
     if (view !== this.#view) return;
+    if (messages === null) this.#store.set({ hasLoadFailed: true });
     // The first load or a jump may have replaced the window.
     this.updateWindow(open.id, (window) =>
       messages !== null && window.messages[0]?.sequence === before
@@ -77,11 +81,12 @@ export class MessageLoader {
   async loadNewer(): Promise<void> {
     const open = this.#openConversation;
     const after = open?.window.messages.at(-1)?.sequence;
-    if (open === null || after === undefined || !open.window.hasNewer || this.#state.loading.newer) return;
+    if (open === null || after === undefined || !open.window.hasNewer || !this.#mayLoad('newer')) return;
     this.#setLoading('newer', true);
     const view = this.#view;
     const messages = await this.history(open, { after, limit: messagesPerPage });
     if (view !== this.#view) return;
+    if (messages === null) this.#store.set({ hasLoadFailed: true });
     // Replies written while the user was not a member are never delivered, so they are counted here.
     this.updateWindow(open.id, (window, last) =>
       messages !== null && window.messages.at(-1)?.sequence === after
@@ -108,7 +113,11 @@ export class MessageLoader {
     this.cancel();
     const view = this.#view;
     const messages = await this.history(open, { after, limit: messagesAround });
-    if (messages === null || view !== this.#view) return false;
+    if (view !== this.#view) return false;
+    if (messages === null) {
+      this.#fail(() => this.#repeatJump(open.id, sequence));
+      return false;
+    }
     this.updateWindow(open.id, (_window, last) => windowAround(messages, last));
     return messages.some((message) => message.sequence === sequence);
   }
@@ -130,11 +139,11 @@ export class MessageLoader {
     if (id === this.#state.openId) this.reloadOpen();
   }
 
-  /** The open conversation is blank if its load has failed. After every failed read, the list is reloaded. */
-  retryOpen(): void {
-    const open = this.#openConversation;
-    if (open?.window.messages.length !== 0 || open.lastSequence < open.firstSequence) return;
-    if (!this.#state.loading.older && !this.#state.loading.newer) void this.#loadFirst(open);
+  /** Repeats a failed load: when the user asks for it, and after each list, which is reloaded after a temporary failure. */
+  retry(): void {
+    const repeat = this.#repeat;
+    this.#clearFailure();
+    void repeat?.();
   }
 
   reloadOpen(): void {
@@ -142,6 +151,16 @@ export class MessageLoader {
     if (open === null) return;
     this.cancel();
     void this.#loadFirst({ ...open, marker: null });
+  }
+
+  async #repeatJump(conversation: string, sequence: number): Promise<void> {
+    if (await this.jumpTo(sequence))
+      this.#store.set({ scrollTarget: { conversation, thread: null, sequence } });
+  }
+
+  async #repeatFirst(marker: number | null): Promise<void> {
+    const open = this.#openConversation;
+    if (open !== null) await this.#loadFirst({ ...open, marker });
   }
 
   async #loadFirst(conversation: Conversation): Promise<void> {
@@ -156,6 +175,7 @@ export class MessageLoader {
         })
       : await this.history(conversation, { limit: messagesPerPage });
     if (view !== this.#view) return;
+    if (messages === null) this.#fail(() => this.#repeatFirst(marker));
     this.#setLoading('older', false);
     if (messages === null) return;
     if (isFar) {
@@ -173,6 +193,21 @@ export class MessageLoader {
     range: { readonly limit: number; readonly before?: number; readonly after?: number },
   ): Promise<readonly MessageEntry[] | null> {
     return this.lateChanges.applyTo(() => this.#client.history(addressOrId(conversation), range));
+  }
+
+  /** A view near an end asks after each rendering, so it would repeat a failed request without a pause. */
+  #mayLoad(which: 'older' | 'newer'): boolean {
+    return !this.#state.loading[which] && !this.#state.hasLoadFailed;
+  }
+
+  #fail(repeat: () => Promise<void>): void {
+    this.#repeat = repeat;
+    this.#store.set({ hasLoadFailed: true });
+  }
+
+  #clearFailure(): void {
+    this.#repeat = null;
+    if (this.#state.hasLoadFailed) this.#store.set({ hasLoadFailed: false });
   }
 
   #setLoading(which: 'older' | 'newer', isLoading: boolean): void {

@@ -122,7 +122,7 @@ export class Reader {
     }
     // The conversation was opened before the list was loaded.
     if (wanted !== undefined) await this.open(wanted);
-    else this.messages.retryOpen();
+    else this.messages.retry();
     await loadPreviews(this.#options.store, (conversation, limit) =>
       this.messages.history(conversation, { limit }),
     );

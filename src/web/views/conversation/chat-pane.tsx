@@ -33,12 +33,15 @@ export function ChatPane(): JSX.Element {
 }
 
 function OpenChat({ conversation }: { readonly conversation: Conversation }): JSX.Element {
+  const { app } = useViewContext();
   const thread = useSelect((state) => (state.thread?.conversation === conversation.id ? state.thread : null));
+  const hasLoadFailed = useSelect((state) => state.hasLoadFailed);
   useCurrentUrl(conversation.id, addressOrId(conversation));
   return (
     <main class={`pane${thread === null ? '' : ' has-thread'}`}>
       <MessageColumn conversation={conversation} thread={null}>
         <ChatHeader conversation={conversation} />
+        {hasLoadFailed && <LoadFailure onRetry={() => app.chat.reader.messages.retry()} />}
       </MessageColumn>
       {thread !== null && <ThreadColumn key={thread.root} conversation={conversation} thread={thread} />}
     </main>
