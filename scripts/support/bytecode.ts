@@ -1,9 +1,9 @@
 /** Stores V8's bytecode of a whole script. `module.enableCompileCache` stores only the functions that have run. */
-import { createHash } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
+import { crc32 } from 'node:zlib';
 
-const checksumBytes = 20;
+const checksumBytes = 8;
 
 export function bytecodeOf(source: Buffer, filename: string): Buffer {
   resetHeapFlags();
@@ -38,5 +38,8 @@ function compileWhole(source: Buffer, filename: string): Script {
 /** V8 checks only the length of the source, and would run damaged code. */
 function checksum(source: Buffer, code: Buffer): Buffer {
   const runtime = `${process.version} ${process.platform} ${process.arch}\n`;
-  return createHash('sha1').update(runtime).update(source).update(code).digest();
+  const sums = Buffer.alloc(checksumBytes);
+  sums.writeUInt32LE(crc32(source, crc32(runtime)));
+  sums.writeUInt32LE(crc32(code), 4);
+  return sums;
 }
