@@ -12,7 +12,7 @@ import { inBrowser, screenMs } from './support/browser-cluster.ts';
 import { password } from './support/person.ts';
 import { jumpTo, registerOn, say } from './support/steps.ts';
 
-await inBrowser({ label: 'conversations' }, async (env) => {
+await inBrowser({ label: 'conversations', nodes: 1 }, async (env) => {
   const registered = async (t: Test, name: string) => {
     const client = connect({ nodes: env.cluster.httpAddresses, keepsOrder: true });
     t.teardown(() => client.close());

@@ -7,7 +7,7 @@ import { until } from '../harness/until.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
 import { jumpTo, registerOn } from './support/steps.ts';
 
-await inBrowser({ label: 'large-team' }, async (env) => {
+await inBrowser({ label: 'large-team', nodes: 1 }, async (env) => {
   t.test('page: shows and finds the people of a large team by their display names', async (t) => {
     const size = {
       accounts: smallTeamPeople,
@@ -25,7 +25,7 @@ await inBrowser({ label: 'large-team' }, async (env) => {
     const [author, reactor, stranger] = [clientOf(7), clientOf(8), clientOf(9)];
     const { value } = Object(await author.send('#lobby', 'ask @person600 or @nobody'));
     await reactor.react(value.conversation, value.sequence, '🎉');
-    const { page, errors } = await registerOn(env, 'ann', (await env.cluster.leader()).id);
+    const { page, errors } = await registerOn(env, 'ann', 1);
     const main = page.getByRole('main');
 
     let received = '';

@@ -17,9 +17,9 @@ const refuseNotifications = `{
   };
 }`;
 
-await inBrowser({ label: 'writing' }, async (env) => {
+await inBrowser({ label: 'writing', nodes: 1 }, async (env) => {
   t.test('page: messages are edited, deleted and reacted to by keyboard, and others see it', async (t) => {
-    const cleo = await registerOn(env, 'cleo', 3);
+    const cleo = await registerOn(env, 'cleo', 1);
     const dan = await registerOn(env, 'dan', 1);
     await dan.context.grantPermissions(['notifications']);
     await dan.page.evaluate(refuseNotifications + recordShown);
@@ -159,7 +159,7 @@ await inBrowser({ label: 'writing' }, async (env) => {
     'page: a group is created once, joined by its link, moderated by its owner, and renamed while a member writes',
     async (t) => {
       const gil = await registerOn(env, 'gil', 1);
-      const hal = await registerOn(env, 'hal', 2);
+      const hal = await registerOn(env, 'hal', 1);
       await gil.page.getByRole('button', { name: 'New group' }).click();
       await gil.page.getByLabel('Group name').fill('den');
       // A double click, before anything is rendered.

@@ -42,10 +42,7 @@ async function checkIrcFallback(t: Test, port: number): Promise<void> {
   );
 }
 
-for (const [format, commit] of Object.entries(releases)) {
-  const release = await released(commit);
-  const lacksHistory = release === null && missingHistory(commit);
-
+for (const format of Object.keys(releases)) {
   t.test(`format ${format}: its data opens completely, and its client library works`, async (t) => {
     const cluster = await RealCluster.prepare({ nodes: 1, label: `format-${format}` });
     t.teardown(() => cluster.dispose({ keep: !t.passing() }));
@@ -76,8 +73,17 @@ for (const [format, commit] of Object.entries(releases)) {
     await ann.close();
     await bob.close();
   });
+}
 
-  const update = `format ${format}: its nodes are updated one after the other while somebody writes`;
+// Two releases share a cluster, since starting the nodes takes most of the time. The older one decides its format.
+for (const [at, [format, commit]] of Object.entries(releases).entries()) {
+  if (at % 2 === 1) continue;
+  const [nextFormat, nextCommit] = Object.entries(releases)[at + 1] ?? [format, commit];
+  const [older, newer] = [await released(commit), await released(nextCommit)];
+  const lacksHistory = (older === null || newer === null) && missingHistory(commit);
+  const formats = format === nextFormat ? `format ${format}` : `formats ${format} and ${nextFormat}`;
+
+  const update = `${formats}: the nodes are updated one after the other while somebody writes`;
   t.test(update, { skip: lacksHistory }, async (t) => {
     const cluster = await RealCluster.prepare({
       label: 'update',
@@ -86,7 +92,7 @@ for (const [format, commit] of Object.entries(releases)) {
     t.teardown(() => cluster.dispose({ keep: !t.passing() }));
     const ids = cluster.nodes.map(({ id }) => id);
     for (const id of ids) {
-      cluster.programs.set(id, release?.programs ?? '');
+      cluster.programs.set(id, (id === 2 ? older : newer)?.programs ?? '');
       cluster.run(id);
     }
     await cluster.allReady();

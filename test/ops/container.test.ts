@@ -132,11 +132,17 @@ t.test('containers: build, chat, kill a node and start it again', { skip }, asyn
   };
   const execute = (name: string, command: readonly string[], input = '') =>
     spawnSync('nsenter', within(name, command), { encoding: 'utf8', input });
-  const up = (name: string): void => {
+  /** Waits for the node's own report, since a health check takes a process. */
+  const up = async (name: string): Promise<void> => {
     const child = spawn('nsenter', within(name, [...image.entrypoint, ...image.command]), {
-      stdio: ['ignore', 'ignore', 'inherit'],
+      stdio: ['ignore', 'pipe', 'inherit'],
     });
     running.set(name, child);
+    let output = '';
+    child.stdout.on('data', (text) => {
+      output += text;
+    });
+    await until(`${name} is ready`, patienceMs, () => output.includes(' ready: '));
   };
   const isHealthy = (name: string): boolean => execute(name, image.health).status === 0;
 
@@ -146,7 +152,7 @@ t.test('containers: build, chat, kill a node and start it again', { skip }, asyn
 
   const nodes = Object.keys(services).filter((name) => name !== 'keys');
   t.equal(isHealthy('node1'), false, 'not healthy before the start');
-  for (const name of nodes) up(name);
+  await Promise.all(nodes.map(up));
   await until('all nodes are healthy', patienceMs, () => nodes.every(isHealthy));
 
   const invitation = execute('node1', ['conclave', 'invite', '--admin']);
@@ -160,7 +166,7 @@ t.test('containers: build, chat, kill a node and start it again', { skip }, asyn
   killed?.kill('SIGKILL');
   await until('the killed node is not healthy', patienceMs, () => !isHealthy('node1'));
   await until('the others are healthy', patienceMs, () => isHealthy('node2') && isHealthy('node3'));
-  up('node1');
+  await up('node1');
   await until('the node is healthy again', patienceMs, () => isHealthy('node1'));
 
   for (const name of nodes) {

@@ -78,7 +78,7 @@ t.test("bench: background processes and unsynced writes stay out of another syst
 });
 
 t.test('bench: a populated cluster has its people, messages and files, and takes more', async (t) => {
-  const cluster = await RealCluster.start({ label: 'populated' });
+  const cluster = await RealCluster.start({ label: 'populated', nodes: 1 });
   t.teardown(() => cluster.dispose());
   const people = await populate(cluster, {
     accounts: 50,

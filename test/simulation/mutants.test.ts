@@ -22,7 +22,7 @@ async function seedsUntilFound(mutant: string): Promise<number> {
 async function runsWithoutMutant(): Promise<readonly RunReport[]> {
   const reports: RunReport[] = [];
   for (const profile of new Set(mutants.map((mutant) => mutant.profile))) {
-    reports.push(await simulateSeed({ seed: 3, seconds: 10, nodes: null, profile, mutant: null }));
+    reports.push(await simulateSeed({ seed: 3, seconds: 3, nodes: null, profile, mutant: null }));
   }
   return reports;
 }

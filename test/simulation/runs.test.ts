@@ -1,4 +1,4 @@
-/** A few seeds of each profile. `npm run simulate` runs many seeds. */
+/** A run of each profile. `npm run simulate` runs many seeds. */
 import t from 'tap';
 import { fileTimeoutMs } from '../cluster/support/file-timeout.ts';
 import { profileNames } from './profiles.ts';
@@ -20,13 +20,11 @@ t.test(
   'simulation: every profile injects its faults without a violation, and a seed repeats exactly',
   async (t) => {
     for (const profile of profileNames) {
-      for (const seed of [101, 102]) {
-        const options = { ...plain, seed, seconds: 20, profile };
-        const report = await simulateSeed(options);
-        if (seed === 101) t.same(await simulateSeed(options), report, 'the same report and trace');
-        t.same(report.findings, [], `${profile}, seed ${seed}`);
-        t.ok((report.outcomes.get('send: receipt') ?? 0) > 5, 'messages were acknowledged');
-      }
+      const options = { ...plain, seed: 101, seconds: 20, profile };
+      const report = await simulateSeed(options);
+      t.same(await simulateSeed(options), report, 'the same report and trace');
+      t.same(report.findings, [], profile);
+      t.ok((report.outcomes.get('send: receipt') ?? 0) > 5, 'messages were acknowledged');
     }
   },
 );

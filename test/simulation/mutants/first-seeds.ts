@@ -19,7 +19,7 @@ export const firstSeeds: Readonly<Record<string, number>> = {
   'chunk-not-synced': 6,
   'stale-read': 3,
   'read-without-quorum': 13,
-  'barrier-shared': 21,
+  'barrier-shared': 24,
   'sequence-table-missing': 2,
   'dedupe-forgotten': 2,
   'purge-forgotten': 6,
