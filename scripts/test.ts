@@ -1,5 +1,5 @@
 /**
- * `npm test`: runs all test files but the long ones, which `--long` runs. With words, `npm test -- WORD…` runs the files whose path contains
+ * `npm test`: runs all test files but those of `--long` and `--extra`. With words, `npm test -- WORD…` runs the files whose path contains
  * one of them. `--quick` leaves out the files of `test/slow.json`, which `--record` writes after a run of all.
  */
 import '../src/cli/program/require-node.ts';
@@ -19,7 +19,9 @@ const slowFile = join(checkout, 'test', 'slow.json');
 const slowFrom = 1;
 const timeoutMs = 240_000;
 /** Pages in a browser, nodes as services, simulations of many seeds. */
-const long = /^(browser|simulation|ops\/(container|growth|install|proxies|service))\b/;
+const long = /^(browser|simulation|ops\/(growth|install|proxies|service))\b/;
+/** The benchmarks, the simulator's own checks, and the container files. */
+const extra = /^(browser\/absence-bench|ops\/container|scripts\/bench|simulation\/(mutants|shrink))$/;
 /** The first fails if a node gets no CPU for 300 ms, and the second needs receipts within 5 ms. */
 const alone = /^cluster\/(overload|stalled-disk)$/;
 /** These measure the memory of their process. */
@@ -45,6 +47,7 @@ const { values: options, positionals: words } = parseArgs({
   options: {
     quick: { type: 'boolean' },
     long: { type: 'boolean' },
+    extra: { type: 'boolean' },
     record: { type: 'boolean' },
     jobs: { type: 'string' },
   },
@@ -55,7 +58,7 @@ const names = readdirSync(join(checkout, 'test'), { recursive: true, encoding: '
   .map((path) => path.slice(0, -'.test.ts'.length))
   .filter((name) =>
     words.length === 0
-      ? options.record === true || long.test(name) === (options.long === true)
+      ? options.record === true || isInRun(name)
       : words.some((word) => `test/${name}.test.ts`.includes(word)),
   )
   .filter((name) => options.quick !== true || slow[name] === undefined);
@@ -65,6 +68,11 @@ const total = { passed: 0, failed: 0, skipped: 0 };
 const seconds = new Map<string, number>();
 const failures: string[] = [];
 const skips: string[] = [];
+
+function isInRun(name: string): boolean {
+  if (extra.test(name)) return options.extra === true;
+  return long.test(name) ? options.long === true : options.long !== true && options.extra !== true;
+}
 
 function report({ name }: BatchFile, result: FileResult): void {
   total.passed += result.passed;

@@ -24,6 +24,7 @@ if (!process.argv.includes('--without-tests')) {
   checks.push({ name: 'known vulnerabilities', command: ['npm', 'run', '--silent', 'audit'], skipped: 2 });
   checks.push({ name: 'tests', command: ['npm', 'test', '--silent'] });
   checks.push({ name: 'long tests', command: ['npm', 'run', '--silent', 'test:long'] });
+  checks.push({ name: 'extra tests', command: ['npm', 'run', '--silent', 'test:extra'] });
 }
 
 const failed: string[] = [];
