@@ -99,7 +99,7 @@ export class MessageLoader {
 
   async jumpToNewest(): Promise<void> {
     const open = this.#openConversation;
-    if (open?.window.hasNewer !== true) return;
+    if (open === null || !(open.window.hasNewer || this.#state.hasLoadFailed)) return;
     this.cancel();
     await this.#loadFirst({ ...open, marker: null });
   }

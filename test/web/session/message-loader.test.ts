@@ -131,8 +131,8 @@ t.test('messages: a retry repeats a jump, and scrolls to its target', async (t) 
   t.same(store.state.scrollTarget, { conversation: id, thread: null, sequence: 620 });
 });
 
-t.test('messages: a failed jump is forgotten once the user goes elsewhere', async (t) => {
-  const { loader, store, answer } = pageFrom(200);
+t.test('messages: a failed jump is forgotten once the user goes to the newest message', async (t) => {
+  const { loader, store, answer } = pageFrom(991);
   void loader.jumpTo(620);
   await answer({ isFailure: true });
   void loader.jumpToNewest();
