@@ -91,30 +91,41 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
     await page.close();
   });
 
-  t.test('page: a dialog says why its content could not be loaded', async (t) => {
-    const { page } = await registerOn(env, 'kim', 1);
-    await page.routeWebSocket(/\/ws\b/, (socket) => {
-      const server = socket.connectToServer();
-      socket.onMessage((frame) =>
-        server.send(`${frame}`.replace(/"op":"(profile|hooks)"/g, '"op":"members","group":"missing"')),
-      );
-    });
-    await page.reload();
-    const press = (name: string | RegExp) => page.getByRole('button', { name, exact: true }).click();
-    const alert = page.getByRole('dialog').getByRole('alert').filter({ hasText: /group/ });
-    await press(/, Account$/);
-    await press('Profile and account');
-    await t.resolves(alert.waitFor(), 'the profile');
-    await page.keyboard.press('Escape');
-    await press('New group');
-    await page.getByRole('dialog', { name: 'New group' }).waitFor();
-    await say(page, 'crew');
-    await page.getByLabel(/^Message to #?crew/).waitFor();
-    await press(/^Group details/);
-    await page.getByRole('tab', { name: 'Integrations' }).click();
-    await t.resolves(alert.waitFor(), 'the webhooks');
-    await page.close();
-  });
+  t.test(
+    'page: a dialog says why its content could not be loaded, and an overview that it has none yet',
+    async (t) => {
+      const { page } = await registerOn(env, 'kim', 1);
+      await page.routeWebSocket(/\/ws\b/, (socket) => {
+        const server = socket.connectToServer();
+        socket.onMessage((frame) =>
+          server.send(
+            `${frame}`.replace(/"op":"(profile|hooks|tokens|threads)"/g, '"op":"members","group":"missing"'),
+          ),
+        );
+      });
+      await page.reload();
+      const press = (name: string | RegExp) => page.getByRole('button', { name, exact: true }).click();
+      const alert = page.getByRole('dialog').getByRole('alert').filter({ hasText: /group/ });
+      await press(/, Account$/);
+      await press('Profile and account');
+      await t.resolves(alert.waitFor(), 'the profile');
+      await page.getByText('Passwords for other programs').click();
+      await t.resolves(alert.nth(1).waitFor(), 'the passwords for programs');
+      await page.keyboard.press('Escape');
+      await press('New group');
+      await page.getByRole('dialog', { name: 'New group' }).waitFor();
+      await say(page, 'crew');
+      await page.getByLabel(/^Message to #?crew/).waitFor();
+      await press(/^Group details/);
+      await page.getByRole('tab', { name: 'Integrations' }).click();
+      await t.resolves(alert.waitFor(), 'the webhooks');
+      await page.goto(env.url(1, '#unread'));
+      const status = page.getByRole('main').getByRole('status');
+      await page.getByRole('heading', { name: 'Catch up' }).waitFor();
+      t.equal(await status.textContent(), 'Loading…', 'unread threads are unknown');
+      await page.close();
+    },
+  );
 
   t.test('page: a conversation that could not be loaded says so, and loads on request', async (t) => {
     const writer = await NativeClient.join(env.cluster.node(1).httpPort, 'max');

@@ -67,6 +67,7 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
       .map(({ name, others }) => [name, others?.read ?? 0])
       .sort();
   yield ['the progress of direct conversations', progressIn(known), progressIn(conversations)];
+  yield ['the state of its loads', [state.areThreadsLoaded, state.hasLoadFailed], [true, false]];
   yield* compareDirectory(app);
   const visible = state.outbox.filter(({ to }) => known.some(({ name }) => name === to));
   yield ['the outbox', visible.filter((entry) => entry.state.kind !== 'refused'), []];

@@ -88,6 +88,7 @@ export interface AppState {
   readonly overview: Overview | null;
   readonly thread: OpenThread | null;
   readonly followedThreads: readonly FollowedThread[];
+  readonly areThreadsLoaded: boolean;
   readonly people: Directory;
   /** Then `people` has only those whom the page has needed, and `online` only the contacts whom it may show. */
   readonly isLargeTeam: boolean;
@@ -143,6 +144,7 @@ export function initialState(settings: Settings): AppState {
     overview: null,
     thread: null,
     followedThreads: [],
+    areThreadsLoaded: false,
     people: new Map(),
     isLargeTeam: false,
     groups: new Map(),

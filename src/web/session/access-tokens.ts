@@ -1,7 +1,8 @@
 /** Access tokens of the user, as passwords for programs that cannot sign in otherwise. */
 import type { Client } from '../../client/client.ts';
 import type { Digest, Secrets } from '../../client/ports.ts';
-import type { Reply, TokenEntry } from '../../protocol/requests.ts';
+import type { Outcome } from '../../client/types.ts';
+import type { Reply } from '../../protocol/requests.ts';
 
 /** Enough for a chat program. */
 const scopes = 'read send files';
@@ -27,10 +28,8 @@ export class AccessTokens {
     return { reply: await client.request({ op: 'create-token', name, hash, scopes }), token };
   }
 
-  /** The newest first. */
-  async list(): Promise<readonly TokenEntry[]> {
-    const outcome = await this.#options.client.tokens();
-    return outcome.kind === 'receipt' ? outcome.value.tokens.toReversed() : [];
+  list(): Promise<Outcome<'tokens'>> {
+    return this.#options.client.tokens();
   }
 
   revoke(id: number): Promise<Reply> {

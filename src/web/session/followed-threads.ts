@@ -10,6 +10,7 @@ import type { AppState, MessagePlace } from '../model/app-state.ts';
 import { type FollowedThread, findFollowed } from '../model/threads.ts';
 import { Reloader } from './reloader.ts';
 import type { Store } from './store.ts';
+import { isUnsupported } from './unsupported.ts';
 
 const maxSingleLoads = 20;
 export const maxListed = limits.historyDefaultMessages;
@@ -63,9 +64,10 @@ export class FollowedThreads {
     const outcome = await this.#client.ask({ op: 'threads', limit: maxListed });
     if (outcome.kind !== 'receipt') {
       this.#outdated = null;
+      if (isUnsupported(outcome)) this.#store.set({ areThreadsLoaded: true });
       return;
     }
-    this.#store.set({ followedThreads: outcome.value.threads });
+    this.#store.set({ followedThreads: outcome.value.threads, areThreadsLoaded: true });
     const open = this.#unlistedOpenRoot;
     if (open !== null) await this.#loadSome([open]);
   }

@@ -32,6 +32,7 @@ export const messagesTexts: typeof english.messagesTexts = {
     here: 'Gerade da',
     nobodyHere: 'Außer dir ist gerade niemand da.',
     pins: 'Angeheftete Nachrichten',
+    loading: 'Wird geladen …',
     notLoaded: 'Die Nachrichten ließen sich nicht laden.',
     retry: 'Erneut versuchen',
   },

@@ -29,6 +29,7 @@ export const messagesTexts = {
     here: 'Here now',
     nobodyHere: 'Nobody else is here right now.',
     pins: 'Pinned messages',
+    loading: 'Loading…',
     notLoaded: 'The messages could not be loaded.',
     retry: 'Try again',
   },

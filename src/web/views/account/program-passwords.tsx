@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { TokenEntry } from '../../../protocol/requests.ts';
+import { failureText } from '../../texts/texts.ts';
 import { useApp, useSelect, useTexts, useViewContext } from '../context.ts';
 import { ConfirmButton } from '../controls/confirm-button.tsx';
 import { CopyField } from '../controls/copy-field.tsx';
@@ -15,7 +16,12 @@ export function ProgramPasswords(): JSX.Element {
   const { isBusy, error, run } = useRequest();
   const [tokens, setTokens] = useState<readonly TokenEntry[]>([]);
   const [created, setCreated] = useState<{ readonly name: string; readonly token: string } | null>(null);
-  const load = async (): Promise<void> => setTokens(await app.chat.tokens.list());
+  const [loadError, setLoadError] = useState<string | null>(null);
+  const load = async (): Promise<void> => {
+    const outcome = await app.chat.tokens.list();
+    setLoadError(failureText(texts, outcome));
+    if (outcome.kind === 'receipt') setTokens(outcome.value.tokens.toReversed());
+  };
   const create = async (form: HTMLFormElement): Promise<void> => {
     const name = fieldText(form, 'program');
     setCreated(null);
@@ -52,7 +58,7 @@ export function ProgramPasswords(): JSX.Element {
           <p class="error">{texts.programs.insecure}</p>
         )}
         <p class="error" role="alert">
-          {error}
+          {error ?? loadError}
         </p>
         {created !== null && (
           <CopyField label={texts.programs.created(created.name)} value={created.token} texts={texts.copy} />

@@ -83,6 +83,7 @@ function OverviewFrame({ kind, icon, digests, footer, children }: FrameProps): J
   const texts = useTexts();
   const list = useRef<HTMLDivElement>(null);
   const isEmpty = digests.length === 0;
+  const isLoaded = useSelect((state) => state.isListLoaded && state.areThreadsLoaded);
   useLayoutEffect(() => {
     if (hasKeyboard()) list.current?.querySelector<HTMLElement>('.digest')?.focus();
   }, [isEmpty]);
@@ -103,8 +104,8 @@ function OverviewFrame({ kind, icon, digests, footer, children }: FrameProps): J
       <div class={isEmpty ? 'empty' : 'digests'} ref={list}>
         {isEmpty ? (
           <>
-            <Glyph icon={kind === 'unread' ? 'check' : icon} />
-            <p role="status">{texts[kind].empty}</p>
+            <Glyph icon={kind === 'unread' && isLoaded ? 'check' : icon} />
+            <p role="status">{isLoaded ? texts[kind].empty : texts.chat.loading}</p>
           </>
         ) : (
           digests
