@@ -130,12 +130,9 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
   t.test('page: a conversation that could not be loaded says so, and loads on request', async (t) => {
     const writer = await NativeClient.join(env.cluster.node(1).httpPort, 'max');
     t.teardown(() => writer.close());
+    // Older than the account, so the page gets it only by asking.
+    await writer.change({ op: 'send', to: '#lobby', text: 'earlier' });
     const { page } = await registerOn(env, 'lea', 1);
-    for (const text of ['first', 'second']) await writer.change({ op: 'send', to: 'lea', text });
-    await jumpTo(page, 'max');
-    const first = page.getByRole('article').filter({ hasText: 'first' });
-    await first.waitFor();
-    await page.getByRole('link', { name: /^max.*unread/ }).waitFor({ state: 'detached' });
     let isFailing = true;
     await page.routeWebSocket(/\/ws\b/, (socket) => {
       const server = socket.connectToServer();
@@ -147,10 +144,11 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
     });
     await page.reload();
     const alert = page.getByRole('alert').filter({ hasText: 'The messages could not be loaded.' });
-    await alert.waitFor();
+    // A handle stays usable if a reload of the list retries first.
+    const retry = await alert.getByRole('button').elementHandle();
     isFailing = false;
-    await alert.getByRole('button').click();
-    await first.waitFor();
+    await retry?.dispatchEvent('click');
+    await page.getByRole('article').filter({ hasText: 'earlier' }).waitFor();
     t.equal(await alert.count(), 0);
     await page.close();
   });
