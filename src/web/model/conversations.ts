@@ -314,6 +314,12 @@ export function applyReadMark(conversation: Conversation, sequence: number): Con
   return { ...conversation, read, unread, isMentioned: conversation.isMentioned && unread > 0 };
 }
 
+/** After `applyReadMark`: an unread message that is not loaded may be a reply in a thread, which does not count. */
+export function isUnreadEstimated({ unread, read, lastSequence, window }: Conversation): boolean {
+  const loaded = window.messages.filter(({ sequence }) => sequence > read);
+  return unread > 0 && loaded.length < lastSequence - read;
+}
+
 /** `newest`: the last messages, loaded for the list. */
 export function applyPreview(conversation: Conversation, newest: MessageWindow): Conversation {
   return { ...conversation, window: markIncomplete(newest, conversation.lastSequence) };

@@ -15,6 +15,7 @@ import {
   findByAddress,
   findRenamedGroups,
   haveMessagesExpired,
+  isUnreadEstimated,
   isWrittenBy,
   mergeList,
   newConversation,
@@ -193,6 +194,14 @@ export class Reader {
     this.#options.onNewMessage({ message, isNews: !isOwn && isNew, isSeen, isMissed, isMentioned });
   }
 
+  #receiveReadMark(id: string, sequence: number): void {
+    const isNew = sequence > (this.#state.conversations.get(id)?.read ?? 0);
+    this.marks.update((state) => changeConversation(state, id, (known) => applyReadMark(known, sequence)));
+    const marked = this.#state.conversations.get(id);
+    // On a crowded node, the next periodic list comes minutes later.
+    if (isNew && marked !== undefined && isUnreadEstimated(marked)) this.refresh();
+  }
+
   #received(event: ClientEvent): void {
     switch (event.ev) {
       case 'delivered':
@@ -208,10 +217,7 @@ export class Reader {
         this.#updateConversation(event.conversation, (known) => applyAmendment(known, event));
         return;
       case 'changed':
-        if (event.what !== 'read') return;
-        this.marks.update((state) =>
-          changeConversation(state, event.conversation, (known) => applyReadMark(known, event.sequence)),
-        );
+        if (event.what === 'read') this.#receiveReadMark(event.conversation, event.sequence);
         return;
       case 'group':
         if (membershipChanges.has(event.kind) && 'user' in event && event.user === this.#state.me)

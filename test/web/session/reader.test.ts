@@ -163,6 +163,25 @@ for (const isAtEnd of [true, false]) {
   );
 }
 
+t.test(
+  'reader: after a read mark of another device, it asks for a count that it can only estimate',
+  async (t) => {
+    const chat = new ChatSession();
+    chat.conversations = [entry({ lastSequence: 9, read: 1, unread: 6 })];
+    chat.messages = [message({ sequence: 9 })];
+    await chat.reader.list();
+    const unreadAfter = async (sequence: number) => {
+      chat.tell({ ev: 'changed', what: 'read', conversation: 'd:1:2', sequence });
+      await settle();
+      return chat.store.state.conversations.get('d:1:2')?.unread;
+    };
+    chat.conversations = [entry({ lastSequence: 9, read: 5, unread: 2 })];
+    t.equal(await unreadAfter(5), 2, 'two of the four later messages are replies');
+    chat.conversations = [entry({ lastSequence: 20, read: 8, unread: 12 })];
+    t.equal(await unreadAfter(8), 1, 'the rest is loaded, so it asks for nothing');
+  },
+);
+
 t.test('reader: messages that arrive before the first list get the marker', async (t) => {
   const chat = new ChatSession();
   chat.conversations = [entry()];
