@@ -91,6 +91,7 @@ for (const [at, [format, commit]] of Object.entries(releases).entries()) {
     });
     t.teardown(() => cluster.dispose({ keep: !t.passing() }));
     const ids = cluster.nodes.map(({ id }) => id);
+    // Node 1 is updated first, so nodes 2 and 3 are those that run beside the current version.
     for (const id of ids) {
       cluster.programs.set(id, (id === 2 ? older : newer)?.programs ?? '');
       cluster.run(id);

@@ -314,7 +314,7 @@ export function applyReadMark(conversation: Conversation, sequence: number): Con
   return { ...conversation, read, unread, isMentioned: conversation.isMentioned && unread > 0 };
 }
 
-/** After `applyReadMark`: an unread message that is not loaded may be a reply in a thread, which does not count. */
+/** Whether the count from `applyReadMark` may be too high: it includes replies in threads if they are not loaded. */
 export function isUnreadEstimated({ unread, read, lastSequence, window }: Conversation): boolean {
   const loaded = window.messages.filter(({ sequence }) => sequence > read);
   return unread > 0 && loaded.length < lastSequence - read;

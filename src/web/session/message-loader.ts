@@ -31,7 +31,7 @@ export class MessageLoader {
   readonly #marks: Pick<ReadMarks, 'markIfSeen'>;
   /** Changes with each conversation or position shown, to discard responses for the previous one. */
   #view = 0;
-  /** Repeats a failed load. The view asks for older and newer messages again by itself, if it still needs them. */
+  /** Repeats a failed first load or jump. `Feed` requests older and newer messages again by itself. */
   #repeat: (() => Promise<void>) | null = null;
 
   constructor(client: Pick<Client, 'history'>, store: Store<AppState>, marks: Pick<ReadMarks, 'markIfSeen'>) {
@@ -139,7 +139,7 @@ export class MessageLoader {
     if (id === this.#state.openId) this.reloadOpen();
   }
 
-  /** Repeats a failed load: when the user asks for it, and after each list, which is reloaded after a temporary failure. */
+  /** Repeats a failed load. Also called after the list of conversations has loaded, which follows every temporary failure. */
   retry(): void {
     const repeat = this.#repeat;
     this.#clearFailure();
@@ -195,7 +195,7 @@ export class MessageLoader {
     return this.lateChanges.applyTo(() => this.#client.history(addressOrId(conversation), range));
   }
 
-  /** A view near an end asks after each rendering, so it would repeat a failed request without a pause. */
+  /** False after a failure: near an end of the messages, `Feed` would repeat the request after every rendering. */
   #mayLoad(which: 'older' | 'newer'): boolean {
     return !this.#state.loading[which] && !this.#state.hasLoadFailed;
   }

@@ -9,7 +9,7 @@ import { hashOf, routeIn } from '../../model/route.ts';
 import type { OpenThread } from '../../model/threads.ts';
 import { findFollowed } from '../../model/threads.ts';
 import { errorText } from '../../texts/texts.ts';
-import { openConversation, reportFailure, useSelect, useTexts, useViewContext } from '../context.ts';
+import { openConversation, reportFailure, useApp, useSelect, useTexts, useViewContext } from '../context.ts';
 import { IconButton } from '../controls/icons.tsx';
 import { ThreadsPage, UnreadPage } from '../finding/overviews.tsx';
 import { titleOf } from '../labels.ts';
@@ -33,7 +33,7 @@ export function ChatPane(): JSX.Element {
 }
 
 function OpenChat({ conversation }: { readonly conversation: Conversation }): JSX.Element {
-  const { app } = useViewContext();
+  const app = useApp();
   const thread = useSelect((state) => (state.thread?.conversation === conversation.id ? state.thread : null));
   const hasLoadFailed = useSelect((state) => state.hasLoadFailed);
   useCurrentUrl(conversation.id, addressOrId(conversation));
