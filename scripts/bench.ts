@@ -39,42 +39,53 @@ const fanOutLevels = [1, 16];
 const floodLevels = [1, 64, 1_024];
 const warmUpMs = 1_000;
 
-const { numbers, json, mode, picture, text, conversations, hasProfiles, crowd, crowdConfig } =
-  readCommandLine(program, (args) => ({
-    mode: modeOf(args),
-    picture: args.text('picture'),
-    text:
-      args.has('one-letter') || args.text('fan-out') !== undefined
-        ? ('one letter' as const)
-        : ('words' as const),
-    conversations: conversationsOf(args),
-    hasProfiles: args.has('profiles'),
-    crowd: { browsers: args.has('browsers'), signal: signalOf(args) },
-    crowdConfig: args.has('production') ? { profile: 'production' } : {},
-    numbers: {
-      'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
-      scroll: args.integer('scroll', 100, 100_000) ?? 0,
-      absence: args.integer('absence', 0, 1_000_000) ?? 0,
-      search: args.integer('search', 1_000, 10_000_000) ?? 0,
-      'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
-      people: args.integer('people', 50, 10_000) ?? 0,
-      flood: args.integer('flood', 4, 10_000) ?? 0,
-      push: args.integer('push', 50, 10_000) ?? 0,
-      bot: args.integer('bot', 2, 100_000) ?? 0,
-      growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
-      files: args.integer('files', 0, 1_000_000) ?? 0,
-      sessions: args.integer('sessions', 1, limits.sessions) ?? 0,
-      groups: args.integer('groups', 1, 20) ?? 1,
-      rounds: args.integer('rounds', 1, 99) ?? 3,
-      seconds: args.integer('seconds', 1, 3_600) ?? 5,
-      'warm-up':
-        args.integer('warm-up', 0, 3_600) ??
-        ((args.text('people') ?? args.text('growth')) === undefined ? 20 : 0),
-      connections: connectionsOf(args),
-      bytes: args.integer('bytes', 1, 8_000) ?? 200,
-    },
-    json: args.has('json'),
-  }));
+const {
+  numbers,
+  json,
+  mode,
+  picture,
+  doesJetStreamSync,
+  text,
+  conversations,
+  hasProfiles,
+  crowd,
+  crowdConfig,
+} = readCommandLine(program, (args) => ({
+  mode: modeOf(args),
+  picture: args.text('picture'),
+  doesJetStreamSync: args.has('jetstream-sync'),
+  text:
+    args.has('one-letter') || args.text('fan-out') !== undefined
+      ? ('one letter' as const)
+      : ('words' as const),
+  conversations: conversationsOf(args),
+  hasProfiles: args.has('profiles'),
+  crowd: { browsers: args.has('browsers'), signal: signalOf(args) },
+  crowdConfig: args.has('production') ? { profile: 'production' } : {},
+  numbers: {
+    'in-flight': args.integer('in-flight', 1, 16_384) ?? 0,
+    scroll: args.integer('scroll', 100, 100_000) ?? 0,
+    absence: args.integer('absence', 0, 1_000_000) ?? 0,
+    search: args.integer('search', 1_000, 10_000_000) ?? 0,
+    'fan-out': args.integer('fan-out', 1, 10_000) ?? 0,
+    people: args.integer('people', 50, 10_000) ?? 0,
+    flood: args.integer('flood', 4, 10_000) ?? 0,
+    push: args.integer('push', 50, 10_000) ?? 0,
+    bot: args.integer('bot', 2, 100_000) ?? 0,
+    growth: args.integer('growth', 1_000, 20_000_000) ?? 0,
+    files: args.integer('files', 0, 1_000_000) ?? 0,
+    sessions: args.integer('sessions', 1, limits.sessions) ?? 0,
+    groups: args.integer('groups', 1, 20) ?? 1,
+    rounds: args.integer('rounds', 1, 99) ?? 3,
+    seconds: args.integer('seconds', 1, 3_600) ?? 5,
+    'warm-up':
+      args.integer('warm-up', 0, 3_600) ??
+      ((args.text('people') ?? args.text('growth')) === undefined ? 20 : 0),
+    connections: connectionsOf(args),
+    bytes: args.integer('bytes', 1, 8_000) ?? 200,
+  },
+  json: args.has('json'),
+}));
 
 const readers = numbers['fan-out'];
 
@@ -99,7 +110,8 @@ function modeOf(args: Arguments): () => Promise<number> {
   const isGiven = (name: string): boolean => args.has(name) || args.text(name) !== undefined;
   const [first, second] = Object.entries(modes).filter(([name]) => isGiven(name));
   if (first && second) throw new CodedError('USAGE', `--${first[0]} and --${second[0]} exclude each other`);
-  if (isGiven('picture') && !isGiven('peers')) throw new CodedError('USAGE', '--picture needs --peers');
+  const ofPeers = isGiven('peers') ? undefined : ['picture', 'jetstream-sync'].find(isGiven);
+  if (ofPeers !== undefined) throw new CodedError('USAGE', `--${ofPeers} needs --peers`);
   if (isGiven('rounds') && !isGiven('peers') && !isGiven('bare'))
     throw new CodedError('USAGE', '--rounds needs --peers or --bare');
   if (isGiven('one-letter') && first && !isGiven('peers'))
@@ -169,19 +181,19 @@ async function throughputOnly(): Promise<number> {
 }
 
 async function peersOnly(): Promise<number> {
-  const installed = peerSystems.flatMap((system) => {
-    const path = findPeer(system);
-    if (path === undefined)
+  const installed = peerSystems(doesJetStreamSync).flatMap((system) => {
+    const peer = findPeer(system);
+    if (peer === undefined)
       console.error(`${system.program} is not on PATH (Debian package ${system.debianPackage})`);
-    return path === undefined ? [] : { system, path };
+    return peer ?? [];
   });
   if (installed.length === 0) throw new Error('There is nothing to compare with.');
   const comparison = await onCluster(async (cluster) => {
     const peers = new PeerClusters(cluster.root);
     try {
       const targets = [conclaveTarget(cluster, load)];
-      for (const { system, path } of installed) {
-        const target = await peers.start(system, path, load);
+      for (const peer of installed) {
+        const target = await peers.start(peer, load);
         const library = withLibrary(target, cluster.root);
         if (typeof library === 'string') console.error(library);
         else targets.push(library);
@@ -193,7 +205,7 @@ async function peersOnly(): Promise<number> {
     }
   });
   const { valueBytes, cores, cpu, systems } = comparison;
-  const caption = `${valueBytes} bytes of ${text} each; nodes and load share ${cores} cores (${cpu}). JetStream does not sync.`;
+  const caption = `${valueBytes} bytes of ${text} each; nodes and load share ${cores} cores (${cpu}). JetStream ${doesJetStreamSync ? 'syncs' : 'does not sync'}.`;
   if (picture !== undefined) await writeFile(picture, comparisonPicture(systems, caption));
   return 0;
 }

@@ -1,3 +1,5 @@
+import { chmodSync } from 'node:fs';
+import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { deflateSync } from 'node:zlib';
 import t from 'tap';
@@ -13,6 +15,7 @@ import { measureExport } from '../../scripts/support/bench/growth.ts';
 import { measureLightCrowd } from '../../scripts/support/bench/light-crowd.ts';
 import { measureCosts } from '../../scripts/support/bench/message-cost.ts';
 import { measurePauses } from '../../scripts/support/bench/pauses.ts';
+import { findPeer, peerSystems } from '../../scripts/support/bench/peer-targets.ts';
 import { populate } from '../../scripts/support/bench/population.ts';
 import { type BenchRow, runBench } from '../../scripts/support/bench/run.ts';
 import { formatFacts } from '../../scripts/support/bench/table.ts';
@@ -34,6 +37,19 @@ t.test('bench: table and picture compare the median rounds', async (t) => {
   const systems = [system('ours', [900, 100, 200], 1), system('other', [800, 700, 1_000], null)];
   t.match(comparisonTable(systems), /other +800 +700-1000 .* 0\.25 +\?$/);
   t.match(comparisonPicture(systems, 'a < b'), /a &lt; b.*width="100" .*width="400" /s);
+});
+
+t.test('bench: JetStream is told to sync only if its version can', async (t) => {
+  const directory = t.testdir({ 'nats-server': '#!/bin/sh\necho "nats-server: v$NATS_VERSION"\n' });
+  chmodSync(join(directory, 'nats-server'), 0o755);
+  const find = (version: string, doesSync: boolean) => {
+    t.intercept(process, 'env', { value: { PATH: directory, NATS_VERSION: version } });
+    return findPeer(peerSystems(doesSync)[1]);
+  };
+  t.throws(() => find('2.9.10', true), /is version 2\.9\.10, but .*sync_interval.* needs 2\.10 or later/);
+  t.match(find('2.9.10', false), { version: '2.9.10', system: { durability: /not synced/ } });
+  for (const version of ['2.10.0', '2.14.4', '3.0.0'])
+    t.match(find(version, true), { version, system: { durability: /^synced/ } });
 });
 
 t.test("bench: background processes and unsynced writes stay out of another system's turn", async (t) => {

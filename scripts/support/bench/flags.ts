@@ -25,6 +25,7 @@ export const program: Program = {
       value: 'N',
       help: 'with --peers or --bare: turns of each; the median counts (default 3)',
     },
+    { name: 'jetstream-sync', help: 'with --peers: JetStream syncs each write (nats-server 2.10 or later)' },
     { name: 'picture', value: 'FILE', help: 'with --peers: also write a chart as SVG' },
     {
       name: 'people',

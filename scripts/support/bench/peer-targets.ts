@@ -1,6 +1,7 @@
-/** Three-node clusters of etcd and NATS JetStream on 127.0.0.1, with the settings that they ship with. */
+/** Three-node clusters of etcd and NATS JetStream on 127.0.0.1. Unless JetStream is told to sync, they have their default settings. */
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { httpGet } from '../../../test/harness/http-get.ts';
@@ -25,51 +26,76 @@ export interface PeerSystem {
   readonly program: string;
   readonly debianPackage: string;
   readonly durability: string;
+  /** Settings that have no flag, for the file of `--config`. */
+  readonly config?: { readonly text: string; readonly sinceVersion: string };
   flags(self: PeerNode, all: readonly PeerNode[]): Readonly<Record<string, string>>;
   isLeader(node: PeerNode): Promise<boolean>;
 }
 
-export const peerSystems: readonly PeerSystem[] = [
-  {
-    name: 'etcd',
-    program: 'etcd',
-    debianPackage: 'etcd-server',
-    durability: 'synced to the disks of a majority, applied',
-    flags: (self, all) => ({
-      name: self.name,
-      'data-dir': self.directory,
-      'listen-client-urls': `http://${host}:${self.port}`,
-      'advertise-client-urls': `http://${host}:${self.port}`,
-      'listen-peer-urls': `http://${host}:${self.peerPort}`,
-      'initial-advertise-peer-urls': `http://${host}:${self.peerPort}`,
-      'initial-cluster': all.map(({ name, peerPort }) => `${name}=http://${host}:${peerPort}`).join(),
-    }),
-    isLeader: async ({ port }) =>
-      /^etcd_server_is_leader 1$/m.test((await httpGet(port, '/metrics'))?.body ?? ''),
-  },
-  {
-    name: 'jetstream',
-    program: 'nats-server',
-    debianPackage: 'nats-server',
-    durability: 'received by a majority, not synced',
-    flags: (self, all) => ({
-      name: self.name,
-      jetstream: 'true',
-      store_dir: self.directory,
-      addr: host,
-      port: `${self.port}`,
-      cluster_name: 'bench',
-      cluster: `nats://${host}:${self.peerPort}`,
-      routes: all.map(({ peerPort }) => `nats://${host}:${peerPort}`).join(),
-    }),
-    isLeader: async ({ name, port }) => (await createStream({ host, port })) === name,
-  },
-];
+export interface InstalledPeer {
+  readonly system: PeerSystem;
+  readonly path: string;
+  readonly version: string;
+}
 
-/** Searches PATH, and /usr/sbin, where Debian installs nats-server. */
-export function findPeer({ program }: PeerSystem): string | undefined {
+const etcd: PeerSystem = {
+  name: 'etcd',
+  program: 'etcd',
+  debianPackage: 'etcd-server',
+  durability: 'synced to the disks of a majority, applied',
+  flags: (self, all) => ({
+    name: self.name,
+    'data-dir': self.directory,
+    'listen-client-urls': `http://${host}:${self.port}`,
+    'advertise-client-urls': `http://${host}:${self.port}`,
+    'listen-peer-urls': `http://${host}:${self.peerPort}`,
+    'initial-advertise-peer-urls': `http://${host}:${self.peerPort}`,
+    'initial-cluster': all.map(({ name, peerPort }) => `${name}=http://${host}:${peerPort}`).join(),
+  }),
+  isLeader: async ({ port }) =>
+    /^etcd_server_is_leader 1$/m.test((await httpGet(port, '/metrics'))?.body ?? ''),
+};
+
+const jetStream: PeerSystem = {
+  name: 'jetstream',
+  program: 'nats-server',
+  debianPackage: 'nats-server',
+  durability: 'received by a majority, not synced',
+  flags: (self, all) => ({
+    name: self.name,
+    jetstream: 'true',
+    store_dir: self.directory,
+    addr: host,
+    port: `${self.port}`,
+    cluster_name: 'bench',
+    cluster: `nats://${host}:${self.peerPort}`,
+    routes: all.map(({ peerPort }) => `nats://${host}:${peerPort}`).join(),
+  }),
+  isLeader: async ({ name, port }) => (await createStream({ host, port })) === name,
+};
+
+const syncingJetStream: PeerSystem = {
+  ...jetStream,
+  durability: 'synced to the disks of a majority (sync_interval: always)',
+  config: { text: 'jetstream { sync_interval: always }', sinceVersion: '2.10' },
+};
+
+export function peerSystems(doesJetStreamSync: boolean): readonly [PeerSystem, PeerSystem] {
+  return [etcd, doesJetStreamSync ? syncingJetStream : jetStream];
+}
+
+/** Searches PATH, and /usr/sbin, where Debian installs nats-server. Throws if the program is too old for the settings. */
+export function findPeer(system: PeerSystem): InstalledPeer | undefined {
+  const { program, config } = system;
   const directories = [...(process.env.PATH ?? '').split(delimiter).filter(Boolean), '/usr/sbin'];
-  return directories.map((directory) => join(directory, program)).find(existsSync);
+  const path = directories.map((directory) => join(directory, program)).find(existsSync);
+  if (path === undefined) return undefined;
+  const [version = ''] = /\d+\.\d+\.\d+/.exec(execFileSync(path, ['--version'], { encoding: 'utf8' })) ?? [];
+  if (config !== undefined && version.localeCompare(config.sinceVersion, 'en', { numeric: true }) < 0)
+    throw new Error(
+      `${path} is version ${version}, but "${config.text}" needs ${config.sinceVersion} or later.`,
+    );
+  return { system, path, version };
 }
 
 /** The processes of other systems. They end with `stop`, or with this process. */
@@ -84,8 +110,9 @@ export class PeerClusters {
   }
 
   /** The load goes to the leader, as that of Conclave's client library does. */
-  async start(system: PeerSystem, path: string, load: LoadSettings): Promise<BenchTarget> {
+  async start({ system, path, version }: InstalledPeer, load: LoadSettings): Promise<BenchTarget> {
     const nodes = await Promise.all([1, 2, 3].map((id) => this.#allocate(`${system.name}-${id}`)));
+    const configFlags = await this.#writeConfig(system);
     let output = '';
     const keep = (text: unknown): void => {
       output = `${output}${text}`.slice(-keptOutputChars);
@@ -93,7 +120,7 @@ export class PeerClusters {
     const children = nodes.map((node) => {
       const flags = Object.entries(system.flags(node, nodes)).map(([name, value]) => `--${name}=${value}`);
       const { signal } = this.#abort;
-      const child = spawn(path, flags, {
+      const child = spawn(path, [...configFlags, ...flags], {
         stdio: ['ignore', 'ignore', 'pipe'],
         signal,
         killSignal: 'SIGKILL',
@@ -107,8 +134,6 @@ export class PeerClusters {
       for (const node of nodes) if (await system.isLeader(node)) return node;
       return null;
     });
-    const [version = ''] =
-      /\d+\.\d+\.\d+/.exec(execFileSync(path, ['--version'], { encoding: 'utf8' })) ?? [];
     return {
       name: `${system.name} ${version}`,
       driver: system.name,
@@ -122,6 +147,14 @@ export class PeerClusters {
   async stop(): Promise<void> {
     this.#abort.abort();
     await Promise.all(this.#exits);
+  }
+
+  /** Returns the flags that name the file. */
+  async #writeConfig({ name, config }: PeerSystem): Promise<string[]> {
+    if (config === undefined) return [];
+    const file = join(this.#root, `${name}.conf`);
+    await writeFile(file, `${config.text}\n`);
+    return [`--config=${file}`];
   }
 
   async #allocate(name: string): Promise<PeerNode> {
