@@ -190,7 +190,7 @@ for (const [stepMinutes, some] of [
 ] as const) {
   t.test(
     `alerts: incidents of ${steps * stepMinutes} minutes fire their alerts and no others`,
-    { skip: hasPromtool ? false : 'promtool is not installed (Debian package prometheus)' },
+    { skip: hasPromtool ? false : 'promtool is not installed (Debian package promtool or prometheus)' },
     async (t) => {
       const path = join(t.testdir(), 'incidents.json');
       const tests = some.map((incident) => testOf(incident, stepMinutes));

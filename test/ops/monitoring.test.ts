@@ -147,7 +147,7 @@ t.test('monitoring: every alert has a severity, an explanation and instructions'
 const promtool = spawnSync('promtool', ['--version']).status === 0;
 t.test(
   'monitoring: promtool accepts the metrics and the rules',
-  { skip: promtool ? false : 'promtool is not installed (Debian package prometheus)' },
+  { skip: promtool ? false : 'promtool is not installed (Debian package promtool or prometheus)' },
   async (t) => {
     const metrics = spawnSync('promtool', ['check', 'metrics'], { input: await textNow(), encoding: 'utf8' });
     t.equal(metrics.status, 0, metrics.stderr + metrics.stdout);
