@@ -4,7 +4,7 @@ import t from 'tap';
 import { NativeClient } from '../harness/native-client.ts';
 import { violationsOf } from './support/accessibility.ts';
 import { inBrowser } from './support/browser-cluster.ts';
-import { jumpTo, registerOn, say } from './support/steps.ts';
+import { aboveFailoverNotice, jumpTo, registerOn, say } from './support/steps.ts';
 
 interface DialogOpening {
   readonly title: string;
@@ -144,6 +144,7 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
     });
     await page.reload();
     const alert = page.getByRole('alert').filter({ hasText: 'The messages could not be loaded.' });
+    await aboveFailoverNotice(page, '.load-failure');
     // A handle stays usable if a reload of the list retries first.
     const retry = await alert.getByRole('button').elementHandle();
     isFailing = false;

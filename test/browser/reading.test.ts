@@ -5,7 +5,7 @@ import { connect } from '../../src/client/index.ts';
 import { logInOn, openConversation } from '../harness/chat-page.ts';
 import { until } from '../harness/until.ts';
 import { inBrowser, screenMs } from './support/browser-cluster.ts';
-import { setWindow } from './support/steps.ts';
+import { aboveFailoverNotice, setWindow } from './support/steps.ts';
 
 /** Whether the newest message with the text is completely visible. */
 function isInView(page: Page, text: string): Promise<boolean> {
@@ -109,6 +109,7 @@ await inBrowser({ label: 'reading-pages' }, async (env) => {
       await write('beside');
       await inView(page, 'beside 59.');
       await setWindow(page, 'focused');
+      await aboveFailoverNotice(page, '.to-marker');
       await page.locator('.to-marker').click();
       await inView(page, 'beside 0.');
       await page.getByRole('button', { name: 'Jump to latest message' }).click();

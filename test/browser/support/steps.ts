@@ -1,6 +1,7 @@
 /** Common steps on the chat page. */
 import type { Page } from 'playwright-core';
-import type { BrowserCluster, PageOptions } from './browser-cluster.ts';
+import { until } from '../../harness/until.ts';
+import { type BrowserCluster, type PageOptions, screenMs } from './browser-cluster.ts';
 import { password } from './person.ts';
 
 async function register(page: Page, name: string): Promise<void> {
@@ -46,4 +47,12 @@ export async function setWindow(page: Page, state: 'hidden' | 'unfocused' | 'foc
     document.hasFocus = () => ${state === 'focused'};
     document.dispatchEvent(new Event('visibilitychange'));
   `);
+}
+
+/** Waits until the element is shown where a failover notice would not hide it. */
+export async function aboveFailoverNotice(page: Page, selector: string): Promise<void> {
+  await until(`${selector} is above the failover notice`, screenMs, () =>
+    page.evaluate<boolean>(`document.querySelector('${selector}')?.getBoundingClientRect().bottom <=
+      document.querySelector('.failover')?.getBoundingClientRect().top`),
+  );
 }
