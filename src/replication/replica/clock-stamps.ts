@@ -1,10 +1,20 @@
 import type { Clock } from '../../base/clock.ts';
-import type { BasicStatus, Entry } from '../../raft/index.ts';
+import type { BasicStatus, Entry, Message } from '../../raft/index.ts';
 import { decodeTime } from '../formats/envelope.ts';
 import type { EntryTime } from '../ports/state-machine.ts';
+import type { PackedLog } from './packed-log.ts';
 
 /** Position of the last entry in this node's log. */
 type LogEnd = Pick<BasicStatus, 'lastIndex' | 'lastTerm'>;
+
+type DurableLog = Pick<PackedLog, 'entries' | 'term' | 'firstIndex' | 'lastIndex'>;
+type Append = Pick<Message, 'index' | 'logTerm' | 'entries'>;
+
+/** The last applied entry, and the wall time up to it. */
+interface Applied {
+  readonly index: number;
+  readonly wallMs: number;
+}
 
 /** If the wall clock is further behind the last entry, a clock was wrong: entries follow the wall clock back. */
 export const maxClockLagMs = 10_000;
@@ -45,18 +55,21 @@ export class ClockStamps {
    * whose entries were overwritten, and would expire sessions too early.
    */
   observeEntries(entries: readonly Entry[], end: LogEnd): void {
-    const timed = entries.findLast(({ type, data }) => type === 'normal' && data.length > 0);
-    const last = entries.at(-1);
-    if (timed === undefined || last === undefined) return;
+    const timed = entries.findLast(hasTime);
+    if (timed === undefined) return;
     const time = decodeTime(timed.data);
-    // Entries at equal positions are equal (log matching).
-    const isEnd = last.index === end.lastIndex && last.term === end.lastTerm;
-    if (isEnd) {
+    if (areEnd(entries, end)) {
       this.#clusterMs = Math.min(this.#clusterMs, time.clusterMs);
       this.observe(time);
     } else {
       this.#advance(time.clusterMs);
     }
+  }
+
+  /** Entries without a time may have overwritten the newest one with a time. The wall time then continues from the entries before them. */
+  observeAppend(append: Append, end: LogEnd, log: DurableLog, applied: Applied): void {
+    if (append.entries.some(hasTime)) this.observeEntries(append.entries, end);
+    else if (areEnd(append.entries, end)) this.#wallMs = wallMsBefore(append, log, applied) ?? this.#wallMs;
   }
 
   stamp(): EntryTime {
@@ -74,4 +87,25 @@ export class ClockStamps {
     this.#clusterMs = clusterMs;
     this.#sinceMs = this.#clock.monotonicMs();
   }
+}
+
+function hasTime({ type, data }: Entry): boolean {
+  return type === 'normal' && data.length > 0;
+}
+
+/** Entries at equal positions are equal (log matching). */
+function areEnd(entries: readonly Entry[], { lastIndex, lastTerm }: LogEnd): boolean {
+  const last = entries.at(-1);
+  return last?.index === lastIndex && last.term === lastTerm;
+}
+
+/** Null unless the log has all entries between the applied one and the append. */
+function wallMsBefore({ index, logTerm }: Append, log: DurableLog, applied: Applied): number | null {
+  const isHeld = log.firstIndex() - 1 <= applied.index && applied.index <= index && index <= log.lastIndex();
+  if (!isHeld || log.term(index) !== logTerm) return null;
+  for (let at = index; at > applied.index; at--) {
+    const timed = log.entries(at, at + 1, Number.POSITIVE_INFINITY).find(hasTime);
+    if (timed !== undefined) return decodeTime(timed.data).wallMs;
+  }
+  return applied.wallMs;
 }

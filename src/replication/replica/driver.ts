@@ -160,7 +160,7 @@ export class Driver {
     return this.#installing?.meta.index ?? null;
   }
 
-  get memoryLog(): Pick<PackedLog, 'entries' | 'term' | 'firstIndex' | 'bytes'> {
+  get memoryLog(): Pick<PackedLog, 'entries' | 'term' | 'firstIndex' | 'lastIndex' | 'bytes'> {
     return this.#memory;
   }
 

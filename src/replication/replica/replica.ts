@@ -229,7 +229,8 @@ export class Replica<Result, Event> {
       return true;
     }
     const taken = this.#driver.step(message);
-    if (message.entries.length > 0) this.#stamps.observeEntries(message.entries, this.#driver.status());
+    if (message.entries.length > 0)
+      this.#stamps.observeAppend(message, this.#driver.status(), this.#driver.memoryLog, this.#applier.mark);
     if (taken) {
       this.#pace.observe(message);
       this.#hints.observe(message);

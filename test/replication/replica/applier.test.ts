@@ -11,6 +11,7 @@ import {
 } from '../../../src/replication/formats/members.ts';
 import { type AppliedSlice, Applier } from '../../../src/replication/replica/applier.ts';
 import { ClockStamps, maxClockLagMs } from '../../../src/replication/replica/clock-stamps.ts';
+import { PackedLog } from '../../../src/replication/replica/packed-log.ts';
 import type { AppliedMark, StateStore } from '../../../src/store/state-store.ts';
 import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
 import { ToyMachine, type ToyResult } from '../support/toy-machine.ts';
@@ -96,6 +97,28 @@ t.test(
     t.equal(stamps.stamp().clusterMs, 5_000);
   },
 );
+
+t.test('time: wall time continues from the log when an empty entry overwrites the newest time', async (t) => {
+  const entry = (index: number, term: number, wallMs?: number): Entry => {
+    const [tag, none] = [{ member: 1, bootId: 1, counter: index }, new Uint8Array(0)];
+    const data = wallMs === undefined ? none : encodeEnvelope(tag, { wallMs, clusterMs: 0 }, none);
+    return { index, term, type: 'normal', data };
+  };
+  const log = new PackedLog({ index: 4, term: 1 });
+  log.append([entry(5, 1, 41_000), entry(6, 2), entry(7, 2, 30_000)]);
+  const stampAfter = (index: number, logTerm: number, applied = { index: 4, wallMs: 40_000 }): number => {
+    const stamps = new ClockStamps({ monotonicMs: () => 0, wallMs: () => 39_000 } as Clock);
+    stamps.observe({ wallMs: 30_000, clusterMs: 0 });
+    const end = { lastIndex: index + 1, lastTerm: 4 };
+    stamps.observeAppend({ index, logTerm, entries: [entry(index + 1, 4)] }, end, log, applied);
+    return stamps.stamp().wallMs;
+  };
+  t.equal(stampAfter(6, 2), 41_000, 'from an entry that is not applied');
+  t.equal(stampAfter(4, 1), 40_000, 'from the applied state');
+  t.equal(stampAfter(6, 3), 39_000, 'not from entries that are being replaced');
+  t.equal(stampAfter(8, 2), 39_000, 'not while earlier entries are being written');
+  t.equal(stampAfter(6, 2, { index: 2, wallMs: 40_000 }), 39_000, 'not while a snapshot is installed');
+});
 
 /** A store that accepts everything, and writes only when the test calls it. */
 class HeldStore implements Pick<StateStore, 'stage' | 'flush' | 'pendingBytes'> {
