@@ -61,8 +61,11 @@ export function buildRows(
       before = message.sequence === thread ? null : message;
       day = today;
     }
-    if (message.sequence === thread)
-      rows.push({ kind: 'replies', key: 'replies', count: window.messages.length - 1 });
+    if (message.sequence === thread) {
+      // The root also counts the replies that are not loaded.
+      const count = Math.max(window.messages.length - 1, message.replies?.count ?? 0);
+      rows.push({ kind: 'replies', key: 'replies', count });
+    }
     if (message.sequence === change?.after) rows.push({ kind: 'owner', key: 'g', change });
   }
   if (change?.after === 0 && !window.hasOlder) rows.splice(1, 0, { kind: 'owner', key: 'g', change });

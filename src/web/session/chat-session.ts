@@ -143,6 +143,7 @@ export class ChatSession {
       this.reader.list(),
       this.groups.list(),
       this.threads.list(),
+      this.threads.retry(),
       this.details.reload(),
     ]);
     await Promise.all([this.#ownership.start(user), this.organizer.countUnreadInLobby()]);

@@ -65,6 +65,13 @@ export class ThreadReader {
     void this.#readMark.run();
   }
 
+  /** Loads the open thread again if that has failed. */
+  async retry(): Promise<void> {
+    if (this.#store.state.thread?.state !== 'failed') return;
+    await this.#loadOpen();
+    void this.#readMark.run();
+  }
+
   #reloadOpen(): void {
     this.#view += 1;
     this.#change((thread) => ({ ...thread, messages: [], state: 'loading' }));

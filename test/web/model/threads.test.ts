@@ -43,6 +43,11 @@ t.test('threads: replies, also unconfirmed ones, are rows of their thread only',
   t.equal(keys(1), 'd1 m1 replies unread m2 m4 oB');
 });
 
+t.test('threads: the number of replies is right before they are loaded', async (t) => {
+  const window = { ...conversation.window, messages: conversation.window.messages.slice(0, 1) };
+  t.has(buildRows({ ...conversation, window }, [], 'ann', () => 0, null, 1).at(-1), { count: 2 });
+});
+
 t.test('threads: an older response undoes neither an edit nor a reply', async (t) => {
   const edited = { ...reply(2), revision: 1 };
   t.same(mergeMessages([edited, reply(5)], [message(), reply(2)]), [message(), edited, reply(5)]);

@@ -19,6 +19,24 @@ t.test('thread reader: a new session loads the open thread again', async (t) => 
   t.same([store.state.thread?.state, store.state.thread?.messages], ['loaded', messages]);
 });
 
+t.test('thread reader: only a failed load is repeated', async (t) => {
+  const store = new Store<AppState>(initialState(defaultSettings), (action) => action());
+  const messages = [message({ sequence: 1 })];
+  let outcome: object = { kind: 'rejection', code: 'UNAVAILABLE' };
+  const reader = new ThreadReader(
+    { ask: async () => outcome as never, onEvent: () => () => undefined },
+    store,
+  );
+  await reader.open(newConversation('bob', 'd:1:2'), 1);
+  t.equal(store.state.thread?.state, 'failed');
+  outcome = { kind: 'receipt', value: { op: 'thread', messages } };
+  await reader.retry();
+  t.same([store.state.thread?.state, store.state.thread?.messages], ['loaded', messages]);
+  outcome = { kind: 'rejection', code: 'UNAVAILABLE' };
+  await reader.retry();
+  t.equal(store.state.thread?.state, 'loaded');
+});
+
 t.test('thread reader: the marker is at the first reply of the latest absence', async (t) => {
   const store = new Store<AppState>({ ...initialState(defaultSettings), me: 'ann' }, (action) => action());
   const ask = async () => ({ kind: 'receipt', value: { messages: [], threads: [] } }) as never;
