@@ -1,5 +1,5 @@
 /** The login page and the dialogs: accessibility and focus. */
-import type { Page } from 'playwright-core';
+import type { Page, WebSocketRoute } from 'playwright-core';
 import t from 'tap';
 import { NativeClient } from '../harness/native-client.ts';
 import { violationsOf } from './support/accessibility.ts';
@@ -99,7 +99,10 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
         const server = socket.connectToServer();
         socket.onMessage((frame) =>
           server.send(
-            `${frame}`.replace(/"op":"(profile|hooks|tokens|threads)"/g, '"op":"members","group":"missing"'),
+            `${frame}`.replace(
+              /"op":"(profile|hooks|tokens|threads|people|search)"/g,
+              '"op":"members","group":"missing"',
+            ),
           ),
         );
       });
@@ -111,6 +114,13 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
       await t.resolves(alert.waitFor(), 'the profile');
       await page.getByText('Passwords for other programs').click();
       await t.resolves(alert.nth(1).waitFor(), 'the passwords for programs');
+      await page.keyboard.press('Escape');
+      await page.keyboard.press('Control+k');
+      await page.keyboard.type('nobody');
+      await t.resolves(
+        page.getByText('The search is not available right now.').waitFor(),
+        'a search for people',
+      );
       await page.keyboard.press('Escape');
       await press('New group');
       await page.getByRole('dialog', { name: 'New group' }).waitFor();
@@ -127,14 +137,16 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
     },
   );
 
-  t.test('page: a conversation that could not be loaded says so, and loads on request', async (t) => {
+  t.test('page: messages that could not be loaded are reported, and loaded again', async (t) => {
     const writer = await NativeClient.join(env.cluster.node(1).httpPort, 'max');
     t.teardown(() => writer.close());
     // Older than the account, so the page gets it only by asking.
     await writer.change({ op: 'send', to: '#lobby', text: 'earlier' });
     const { page } = await registerOn(env, 'lea', 1);
     let isFailing = true;
+    const sockets: WebSocketRoute[] = [];
     await page.routeWebSocket(/\/ws\b/, (socket) => {
+      sockets.push(socket);
       const server = socket.connectToServer();
       socket.onMessage((frame) =>
         server.send(
@@ -151,6 +163,17 @@ await inBrowser({ label: 'dialogs', nodes: 1 }, async (env) => {
     await retry?.dispatchEvent('click');
     await page.getByRole('article').filter({ hasText: 'earlier' }).waitFor();
     t.equal(await alert.count(), 0);
+
+    isFailing = true;
+    await writer.change({ op: 'send', to: 'lea', text: 'unread' });
+    await page.goto(env.url(1, '#unread'));
+    await alert.first().waitFor();
+    isFailing = false;
+    for (const socket of sockets.splice(0)) await socket.close();
+    await t.resolves(
+      alert.first().waitFor({ state: 'detached' }),
+      'an overview loads by itself on the next connection',
+    );
     await page.close();
   });
 

@@ -28,10 +28,13 @@ export class DirectoryLoader {
   readonly #lookups = new Map<string, Promise<void>>();
   readonly #queued: string[] = [];
   readonly #batches = new Reloader(() => this.#loadQueued());
-  readonly #searches = new Reloader(() => this.#search(this.#typed));
+  readonly #searches = new Reloader(async () => {
+    this.#hasSearchFailed = !(await this.#search(this.#typed));
+  });
   /** For each running request, the people whom events have changed since it began. */
   readonly #changedDuring = new Set<Set<string>>();
   #typed = '';
+  #hasSearchFailed = false;
   #listing = Promise.resolve(true);
 
   constructor(client: DirectoryClient, store: Store<AppState>) {
@@ -62,10 +65,13 @@ export class DirectoryLoader {
     return lookup;
   }
 
-  /** Adds people with a word in a name that begins so. Of the texts typed during a search, only the last is searched next. */
-  async find(text: string): Promise<void> {
+  /**
+   * Adds people with a word in a name that begins so. Of the texts typed during a search, only the last is searched next.
+   * False if the search failed.
+   */
+  async find(text: string): Promise<boolean> {
     const { isLargeTeam, details, online } = this.#store.state;
-    if (text.startsWith('#') || (text === '' && !isLargeTeam)) return;
+    if (text.startsWith('#') || (text === '' && !isLargeTeam)) return true;
     this.#typed = text.replace(/^@/, '').slice(0, limits.searchPatternChars);
     // Suggestions rank these first, and they need not be among the node's first matches.
     const members = details.members.slice(0, limits.peoplePerLookup).map(({ name }) => name);
@@ -73,6 +79,7 @@ export class DirectoryLoader {
       ? [this.#typed, ...members, ...[...online].slice(0, limits.peoplePerLookup)]
       : [];
     await Promise.all([this.#searches.run(), ...likely.map((name) => this.lookUp(name))]);
+    return !this.#hasSearchFailed;
   }
 
   /** Adds people of a small team who registered after it was loaded. */
@@ -116,14 +123,16 @@ export class DirectoryLoader {
     }
   }
 
-  async #search(match: string): Promise<void> {
-    if (!isUnsupported(await this.#load({ match, limit: maxFound }))) return;
+  async #search(match: string): Promise<boolean> {
+    const found = await this.#load({ match, limit: maxFound });
+    if (!isUnsupported(found)) return found.kind === 'receipt';
     // A node of an earlier version searches user names only.
     const pattern = match.replace(/[*?]/g, '');
-    if (pattern === '') return;
+    if (pattern === '') return true;
     const outcome = await this.#client.ask({ op: 'search', pattern });
-    if (outcome.kind === 'receipt')
-      this.#addExisting(outcome.value.users.slice(0, maxFound).map(({ name }) => name));
+    if (outcome.kind !== 'receipt') return false;
+    this.#addExisting(outcome.value.users.slice(0, maxFound).map(({ name }) => name));
+    return true;
   }
 
   /** Of the `expected` names, those that the answer lacks were deleted while the page missed events. */

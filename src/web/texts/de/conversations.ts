@@ -33,6 +33,7 @@ export const conversationsTexts: typeof english.conversationsTexts = {
     title: 'Springen zu …',
     hint: 'Person, Gruppe oder Unterhaltung',
     nothing: 'Keine Treffer.',
+    failed: 'Die Suche ist gerade nicht verfügbar.',
     join: 'beitreten',
     closed: 'Passwort nötig',
     create: (name) => `Gruppe #${name} erstellen`,

@@ -31,6 +31,7 @@ export const conversationsTexts = {
     title: 'Jump to…',
     hint: 'Person, group or conversation',
     nothing: 'No matches.',
+    failed: 'The search is not available right now.',
     join: 'join',
     closed: 'password required',
     create: (name: string) => `Create group #${name}`,

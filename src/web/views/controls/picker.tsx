@@ -15,6 +15,8 @@ interface Props {
   readonly label: string;
   readonly text: string;
   readonly options: readonly PickerOption[];
+  /** Shown if nothing matches the text. */
+  readonly emptyText?: string;
   /** Takes the focus also on a phone. */
   readonly autofocus?: boolean;
   /** Takes Enter while nothing is typed or selected. */
@@ -22,7 +24,8 @@ interface Props {
   readonly onInput: (text: string) => void;
 }
 
-export function Picker({ label, text, options, autofocus = false, onSubmit, onInput }: Props): JSX.Element {
+export function Picker(props: Props): JSX.Element {
+  const { label, text, options, emptyText, autofocus = false, onSubmit, onInput } = props;
   const texts = useTexts();
   const id = useId();
   /** Key of the selected option. An index would change when results arrive. */
@@ -68,7 +71,7 @@ export function Picker({ label, text, options, autofocus = false, onSubmit, onIn
       <OptionList id={id} label={label} options={options} selected={at} />
       {options.length === 0 && text !== '' && (
         <p class="hint" role="status">
-          {texts.jump.nothing}
+          {emptyText ?? texts.jump.nothing}
         </p>
       )}
     </div>

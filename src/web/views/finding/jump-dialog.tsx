@@ -14,6 +14,7 @@ import type { PickerOption } from '../controls/picker.tsx';
 import { Picker } from '../controls/picker.tsx';
 import { bareTitleOf } from '../labels.ts';
 import { PersonLine } from '../people/people-picker.tsx';
+import { usePeopleSearch } from '../people/use-people-search.ts';
 import { UnreadBadge } from './sidebar.tsx';
 
 export function JumpDialog({ text: first }: { readonly text: string }): JSX.Element {
@@ -26,7 +27,7 @@ export function JumpDialog({ text: first }: { readonly text: string }): JSX.Elem
   const groups = useSelect((state) => state.groups);
   const me = useSelect((state) => state.me);
   useEffect(() => void app.chat.groups.listAll(), []);
-  useEffect(() => void app.chat.people.find(text), [text]);
+  const emptyText = usePeopleSearch(text);
   const byAddress = new Map([...conversations.values()].map((each) => [addressOrId(each), each]));
   const conversationAt = (address: string): Conversation =>
     byAddress.get(address) ?? newConversation(address);
@@ -91,6 +92,7 @@ export function JumpDialog({ text: first }: { readonly text: string }): JSX.Elem
         label={texts.jump.hint}
         text={typed}
         options={targets.map(toOption)}
+        emptyText={emptyText}
         autofocus={first === ''}
         onInput={setTyped}
       />

@@ -17,6 +17,7 @@ import { navigate, reportFailure, useApp, useSelect, useTexts, useViewContext } 
 import { ConversationIcon, Glyph } from '../controls/avatar.tsx';
 import type { IconName } from '../controls/icons.tsx';
 import { moveFocus } from '../controls/menu.tsx';
+import { useConnectionKey } from '../controls/use-loaded.ts';
 import { BackLink } from '../conversation/chat-header.tsx';
 import { bareTitleOf, titleOf } from '../labels.ts';
 import { MessageCard } from '../messages/message-card.tsx';
@@ -141,6 +142,10 @@ function Digest({ conversation, root, unread, load, onRead }: DigestProps): JSX.
   useEffect(() => {
     if (unread > 0) void reload();
   }, [unread]);
+  const connection = useConnectionKey();
+  useEffect(() => {
+    if (messages === 'failed') void reload();
+  }, [connection]);
   const route: Route = { kind: 'conversation', address: addressOrId(conversation), thread: root?.sequence };
   const title =
     root === undefined

@@ -1,12 +1,13 @@
 /** Finds people by display name or user name. */
 
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { matchPeople } from '../../model/directory.ts';
 import { useGroupPresence, useSelect, useViewContext } from '../context.ts';
 import { Avatar, StatusEmoji } from '../controls/avatar.tsx';
 import { Icon } from '../controls/icons.tsx';
 import { Picker } from '../controls/picker.tsx';
+import { usePeopleSearch } from './use-people-search.ts';
 
 const maxOptions = 30;
 
@@ -20,10 +21,10 @@ interface Props {
 }
 
 export function PeoplePicker({ label, excluded, listsAll = false, onPick, onSubmit }: Props): JSX.Element {
-  const { app, people } = useViewContext();
+  const { people } = useViewContext();
   const online = useSelect((state) => state.online);
   const [text, setText] = useState('');
-  useEffect(() => void app.chat.people.find(text.trim()), [text, online]);
+  const emptyText = usePeopleSearch(text.trim(), online);
   const skipped = new Set(excluded);
   const options = (listsAll || text !== '' ? matchPeople(people, text.trim(), online) : [])
     .filter(({ name }) => !skipped.has(name))
@@ -36,7 +37,16 @@ export function PeoplePicker({ label, excluded, listsAll = false, onPick, onSubm
         onPick(name);
       },
     }));
-  return <Picker label={label} text={text} options={options} onInput={setText} onSubmit={onSubmit} />;
+  return (
+    <Picker
+      label={label}
+      text={text}
+      options={options}
+      emptyText={emptyText}
+      onInput={setText}
+      onSubmit={onSubmit}
+    />
+  );
 }
 
 /** With the user name, because display names are not unique. */
