@@ -44,7 +44,7 @@ const uploadRefusals: ReadonlySet<ErrorCode> = new Set(['UPLOAD_INCOMPLETE', 'UN
  * A proxy may choose the same node several times in a row, and the pauses outlast a short fault between two nodes. An attempt sends only the
  * missing chunks.
  */
-const maxUploadAttempts = 15;
+const maxUploadAttempts = 45;
 const maxFetchAttempts = 5;
 
 export interface FileTransfersOptions extends NodeCallsOptions {

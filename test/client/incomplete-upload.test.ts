@@ -28,8 +28,10 @@ t.test(
     const outcome = transfers.send('bob', source);
     await clock.advance(4_000);
     t.ok(asked.length > 3 && asked.length < 15, `${asked.length} attempts`);
-    await clock.advance(6_000);
+    await clock.advance(16_000);
+    t.ok(asked.length < 45, 'it outlasts a fault of 20 s');
+    await clock.advance(20_000);
     t.match(await outcome, { code: 'UPLOAD_INCOMPLETE' });
-    t.strictSame(asked, Array(5).fill([1, 2, 3]).flat());
+    t.strictSame(asked, Array(15).fill([1, 2, 3]).flat());
   },
 );
