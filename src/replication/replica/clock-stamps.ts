@@ -58,7 +58,7 @@ export class ClockStamps {
     const timed = entries.findLast(hasTime);
     if (timed === undefined) return;
     const time = decodeTime(timed.data);
-    if (areEnd(entries, end)) {
+    if (isLogEnd(entries, end)) {
       this.#clusterMs = Math.min(this.#clusterMs, time.clusterMs);
       this.observe(time);
     } else {
@@ -66,10 +66,13 @@ export class ClockStamps {
     }
   }
 
-  /** Entries without a time may have overwritten the newest one with a time. The wall time then continues from the entries before them. */
+  /**
+   * Like `observeEntries`, for an append from the leader. A new leader's empty entry has no timestamp, but can overwrite the entry whose wall
+   * time this node has taken over. The wall time is then read from the log again.
+   */
   observeAppend(append: Append, end: LogEnd, log: DurableLog, applied: Applied): void {
     if (append.entries.some(hasTime)) this.observeEntries(append.entries, end);
-    else if (areEnd(append.entries, end)) this.#wallMs = wallMsBefore(append, log, applied) ?? this.#wallMs;
+    else if (isLogEnd(append.entries, end)) this.#wallMs = wallMsBefore(append, log, applied) ?? this.#wallMs;
   }
 
   stamp(): EntryTime {
@@ -93,13 +96,13 @@ function hasTime({ type, data }: Entry): boolean {
   return type === 'normal' && data.length > 0;
 }
 
-/** Entries at equal positions are equal (log matching). */
-function areEnd(entries: readonly Entry[], { lastIndex, lastTerm }: LogEnd): boolean {
+/** Whether the log ends with these entries. Comparing index and term is enough (log matching). */
+function isLogEnd(entries: readonly Entry[], { lastIndex, lastTerm }: LogEnd): boolean {
   const last = entries.at(-1);
   return last?.index === lastIndex && last.term === lastTerm;
 }
 
-/** Null unless the log has all entries between the applied one and the append. */
+/** The newest wall time before the append. Null unless the log has all entries between the applied one and the append. */
 function wallMsBefore({ index, logTerm }: Append, log: DurableLog, applied: Applied): number | null {
   const isHeld = log.firstIndex() - 1 <= applied.index && applied.index <= index && index <= log.lastIndex();
   if (!isHeld || log.term(index) !== logTerm) return null;

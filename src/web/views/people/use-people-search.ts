@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { useViewContext } from '../context.ts';
 import { useConnectionKey } from '../controls/use-loaded.ts';
 
-/** Adds the people who match the text to the directory, again when `trigger` changes. Returns what to say while nobody matches. */
+/** Searches the cluster for people, and repeats that when `trigger` changes. Returns the status text for an empty list of results. */
 export function usePeopleSearch(text: string, trigger?: unknown): string {
   const { app, texts } = useViewContext();
   const connection = useConnectionKey();
