@@ -5,6 +5,7 @@ import { type ChunkAddress, manifestBytes, readAddress, writeAddress } from '../
 const version = 1;
 const addressBytes = 32;
 const headBytes = 2;
+const nodeBytes = 4;
 
 /** Maximum number of chunks in one `get` request. */
 export const maxChunksPerRequest = 8;
@@ -22,10 +23,12 @@ export type ChunkRequest =
   /** Answer: a `Copy` for each address, in order. */
   | { readonly kind: 'get'; readonly addresses: readonly ChunkAddress[] }
   /** How many referenced chunks are missing? Answer: `Completeness`. */
-  | { readonly kind: 'complete' };
+  | { readonly kind: 'complete' }
+  /** Send `holds` to this node, which the sender cannot reach. Answer: its `Holdings`. Older versions refuse it. */
+  | { readonly kind: 'relay-holds'; readonly manifest: ChunkAddress; readonly node: number };
 
 /** The index is the kind's number on the wire: append only. */
-const kinds = ['put', 'holds', 'get', 'complete'] as const;
+const kinds = ['put', 'holds', 'get', 'complete', 'relay-holds'] as const;
 
 export function encodeRequest(request: ChunkRequest): Uint8Array {
   switch (request.kind) {
@@ -50,6 +53,12 @@ export function encodeRequest(request: ChunkRequest): Uint8Array {
     }
     case 'complete':
       return begin(request.kind, 0);
+    case 'relay-holds': {
+      const bytes = begin(request.kind, addressBytes + nodeBytes);
+      writeAddress(bytes, headBytes, request.manifest);
+      new DataView(bytes.buffer).setUint32(headBytes + addressBytes, request.node);
+      return bytes;
+    }
     default:
       return unreachable(request);
   }
@@ -90,6 +99,11 @@ export function decodeRequest(bytes: Uint8Array): ChunkRequest | null {
     }
     case 'complete':
       return body === 0 ? { kind } : null;
+    case 'relay-holds': {
+      if (body !== addressBytes + nodeBytes) return null;
+      const node = new DataView(bytes.buffer, bytes.byteOffset).getUint32(headBytes + addressBytes);
+      return { kind, manifest: readAddress(bytes, headBytes), node };
+    }
     default:
       return unreachable(kind);
   }

@@ -6,6 +6,7 @@ import {
   type ChunkRequest,
   decodeHoldings,
   decodeStored,
+  encodeHoldings,
   type Holdings,
   type Stored,
 } from './chunk-requests.ts';
@@ -105,15 +106,32 @@ export class ClusterHoldings {
     return manifest.chunks.map((address) => this.#options.store.has(address));
   }
 
+  /** Asks a node on behalf of one that cannot reach it, and returns the encoded `Holdings`. */
+  async relay(node: number, manifest: ChunkAddress): Promise<Uint8Array> {
+    const { requests } = this.#options;
+    const isReachable = this.#otherVoters().some(({ id, reachable }) => id === node && reachable);
+    const answer = isReachable ? await requests.askOne(node, { kind: 'holds', manifest }) : undefined;
+    return answer ?? encodeHoldings(null);
+  }
+
   async #requestHoldings(address: ChunkAddress, manifest: Manifest): Promise<ReadonlyMap<number, Holdings>> {
     const { store, peers, requests } = this.#options;
     const answers = new Map<number, Holdings>([[peers.self, store.has(address) ? this.own(manifest) : null]]);
-    const asked = this.#quorum().voters.filter(({ id, reachable }) => id !== peers.self && reachable);
+    const ask = async (node: number, via: number): Promise<void> => {
+      const request: ChunkRequest =
+        via === node
+          ? { kind: 'holds', manifest: address }
+          : { kind: 'relay-holds', manifest: address, node };
+      const held = decodeHoldings(await requests.askOne(via, request), manifest.chunks.length);
+      if (held !== null) answers.set(node, held);
+    };
+    // The upload may have been stored on a voter that only other nodes can reach.
+    const others = this.#otherVoters();
+    const relays = others.filter(({ reachable }) => reachable);
     await this.#enough(
-      asked.map(async ({ id }) => {
-        const answer = await requests.askOne(id, { kind: 'holds', manifest: address });
-        answers.set(id, decodeHoldings(answer, manifest.chunks.length));
-      }),
+      others.flatMap(({ id, reachable }) =>
+        reachable ? [ask(id, id)] : relays.map((via) => ask(id, via.id)),
+      ),
       () => this.#heldIn(answers, manifest),
     );
     return answers;
@@ -146,7 +164,7 @@ export class ClusterHoldings {
     const { self } = this.#options.peers;
     const { voters, needed } = this.#quorum();
     let yes = hasSucceededHere && voters.some(({ id }) => id === self) ? 1 : 0;
-    const others = voters.filter(({ id }) => id !== self);
+    const others = this.#otherVoters();
     return new Promise((resolve) => {
       let open = others.length;
       const settle = (agrees: boolean): void => {
@@ -162,6 +180,10 @@ export class ClusterHoldings {
         else settle(false);
       }
     });
+  }
+
+  #otherVoters(): readonly FileMember[] {
+    return this.#quorum().voters.filter(({ id }) => id !== this.#options.peers.self);
   }
 
   #quorum(): { readonly voters: readonly FileMember[]; readonly needed: number } {

@@ -56,6 +56,9 @@ export class RequestHandler {
       case 'complete':
         yield encodeCompleteness(await this.#options.completeness());
         return;
+      case 'relay-holds':
+        yield await this.#options.holdings.relay(request.node, request.manifest);
+        return;
       default:
         unreachable(request);
     }

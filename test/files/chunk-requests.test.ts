@@ -31,6 +31,7 @@ const request: fc.Arbitrary<ChunkRequest> = fc.oneof(
     addresses: fc.array(address, { minLength: 1, maxLength: maxChunksPerRequest }),
   }),
   fc.constant({ kind: 'complete' as const }),
+  fc.record({ kind: fc.constant('relay-holds' as const), manifest: address, node: fc.nat() }),
 );
 
 t.test('chunk requests: decoding an encoded request returns the same request', async (t) => {

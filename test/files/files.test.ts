@@ -366,7 +366,7 @@ t.test('files: requests to a silent peer time out, those to a slow peer do not',
 
 t.test('files: invalid requests are refused with BAD_REQUEST', async (t) => {
   const cluster = await FileCluster.of(1);
-  for (const request of [[], [1], [9, 0], [1, 9], [1, 2], [1, 1, 5], [1, 0, 1]]) {
+  for (const request of [[], [1], [9, 0], [1, 9], [1, 2], [1, 1, 5], [1, 0, 1], [1, 4, 1]]) {
     const answers = cluster.node(1).files.answer(Uint8Array.from(request));
     await t.rejects(answers[Symbol.asyncIterator]().next(), { code: 'BAD_REQUEST' });
   }

@@ -97,6 +97,7 @@ export class FileCluster {
   readonly clock = new VirtualClock();
   readonly roots = new TestRoots();
   readonly #nodes = new Map<number, TestNode>();
+  readonly #cuts = new Set<string>();
   readonly requests: { readonly from: number; readonly to: number }[] = [];
 
   static async of(count: number): Promise<FileCluster> {
@@ -150,6 +151,11 @@ export class FileCluster {
     }
   }
 
+  /** Disconnects two nodes from each other. */
+  cut(a: number, b: number): void {
+    this.#cuts.add(`${a} ${b}`).add(`${b} ${a}`);
+  }
+
   stopAll(): void {
     for (const { files } of this.#nodes.values()) files.stop();
   }
@@ -170,11 +176,12 @@ export class FileCluster {
           id,
           voter,
           oldVoter,
-          reachable: up,
+          reachable: up && !this.#cuts.has(`${self} ${id}`),
         })),
       request: async (to, request) => {
         const node = this.node(to);
-        if (!node.up || !this.node(self).up) throw new Error('no connection');
+        if (!node.up || !this.node(self).up || this.#cuts.has(`${self} ${to}`))
+          throw new Error('no connection');
         this.requests.push({ from: self, to });
         if (node.hangs) return new Promise(() => undefined);
         return node.files.answer(request.slice());
