@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import type { BasicStatus, Entry, Message } from '../../raft/index.ts';
+import type { BasicStatus, Entry } from '../../raft/index.ts';
 import { decodeTime } from '../formats/envelope.ts';
 import type { EntryTime } from '../ports/state-machine.ts';
 import type { PackedLog } from './packed-log.ts';
@@ -7,8 +7,7 @@ import type { PackedLog } from './packed-log.ts';
 /** Position of the last entry in this node's log. */
 type LogEnd = Pick<BasicStatus, 'lastIndex' | 'lastTerm'>;
 
-type DurableLog = Pick<PackedLog, 'entries' | 'term' | 'firstIndex' | 'lastIndex'>;
-type Append = Pick<Message, 'index' | 'logTerm' | 'entries'>;
+type DurableLog = Pick<PackedLog, 'entries' | 'lastIndex'>;
 
 /** The last applied entry, and the wall time up to it. */
 interface Applied {
@@ -27,6 +26,7 @@ export const maxClockLagMs = 10_000;
  */
 export class ClockStamps {
   readonly #clock: Clock;
+  #ledTerm = 0;
   #wallMs = 0;
   #clusterMs = 0;
   #sinceMs: number;
@@ -44,35 +44,33 @@ export class ClockStamps {
     return Math.max(0, Math.floor(this.#clock.monotonicMs() - this.#sinceMs));
   }
 
-  /** Takes over the time of the newest entry. */
-  observe({ wallMs, clusterMs }: EntryTime): void {
-    this.#wallMs = wallMs;
-    this.#advance(clusterMs);
+  /** Takes over the cluster time of an entry, unless it is earlier. */
+  observe(clusterMs: number): void {
+    if (clusterMs < this.#clusterMs) return;
+    this.#clusterMs = clusterMs;
+    this.#sinceMs = this.#clock.monotonicMs();
   }
 
   /**
-   * Takes over the time of received entries. If the log ends with them (`end`), also an earlier time counts: the later one was of a leader
-   * whose entries were overwritten, and would expire sessions too early.
+   * Takes over the cluster time of received entries. If the log ends with them (`end`), also an earlier time counts: the later one was of a
+   * leader whose entries were overwritten, and would expire sessions too early.
    */
   observeEntries(entries: readonly Entry[], end: LogEnd): void {
     const timed = entries.findLast(hasTime);
     if (timed === undefined) return;
-    const time = decodeTime(timed.data);
-    if (isLogEnd(entries, end)) {
-      this.#clusterMs = Math.min(this.#clusterMs, time.clusterMs);
-      this.observe(time);
-    } else {
-      this.#advance(time.clusterMs);
-    }
+    const { clusterMs } = decodeTime(timed.data);
+    if (isLogEnd(entries, end)) this.#clusterMs = Math.min(this.#clusterMs, clusterMs);
+    this.observe(clusterMs);
   }
 
   /**
-   * Like `observeEntries`, for an append from the leader. A new leader's empty entry has no timestamp, but can overwrite the entry whose wall
-   * time this node has taken over. The wall time is then read from the log again.
+   * A leader calls this before `stamp`. Once in each term, it continues the wall time from the log. All entries of earlier terms are in the
+   * durable log then, since a candidate leads only after its own vote is written.
    */
-  observeAppend(append: Append, end: LogEnd, log: DurableLog, applied: Applied): void {
-    if (append.entries.some(hasTime)) this.observeEntries(append.entries, end);
-    else if (isLogEnd(append.entries, end)) this.#wallMs = wallMsBefore(append, log, applied) ?? this.#wallMs;
+  lead(term: number, log: DurableLog, applied: Applied): void {
+    if (term === this.#ledTerm) return;
+    this.#ledTerm = term;
+    this.#wallMs = newestWallMs(log, applied);
   }
 
   stamp(): EntryTime {
@@ -83,12 +81,6 @@ export class ClockStamps {
     const wallMs = Math.floor(this.#clock.wallMs());
     if (wallMs > this.#wallMs || wallMs < this.#wallMs - maxClockLagMs) this.#wallMs = wallMs;
     return { wallMs: this.#wallMs, clusterMs: this.#clusterMs };
-  }
-
-  #advance(clusterMs: number): void {
-    if (clusterMs < this.#clusterMs) return;
-    this.#clusterMs = clusterMs;
-    this.#sinceMs = this.#clock.monotonicMs();
   }
 }
 
@@ -102,11 +94,8 @@ function isLogEnd(entries: readonly Entry[], { lastIndex, lastTerm }: LogEnd): b
   return last?.index === lastIndex && last.term === lastTerm;
 }
 
-/** The newest wall time before the append. Null unless the log has all entries between the applied one and the append. */
-function wallMsBefore({ index, logTerm }: Append, log: DurableLog, applied: Applied): number | null {
-  const isHeld = log.firstIndex() - 1 <= applied.index && applied.index <= index && index <= log.lastIndex();
-  if (!isHeld || log.term(index) !== logTerm) return null;
-  for (let at = index; at > applied.index; at--) {
+function newestWallMs(log: DurableLog, applied: Applied): number {
+  for (let at = log.lastIndex(); at > applied.index; at--) {
     const timed = log.entries(at, at + 1, Number.POSITIVE_INFINITY).find(hasTime);
     if (timed !== undefined) return decodeTime(timed.data).wallMs;
   }

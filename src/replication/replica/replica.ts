@@ -58,7 +58,7 @@ export class Replica<Result, Event> {
     this.#ports = options.ports;
     const mark = store.mark ?? { index: 0, term: 0, wallMs: 0, clusterMs: 0, engine: new Uint8Array(0) };
     this.#stamps = new ClockStamps(clock);
-    this.#stamps.observe(mark);
+    this.#stamps.observe(mark.clusterMs);
     this.#quorum = new FastestQuorum(identity.incarnation, () => this.directory.conf);
     this.#outbox = new PeerOutbox({
       transport,
@@ -229,8 +229,7 @@ export class Replica<Result, Event> {
       return true;
     }
     const taken = this.#driver.step(message);
-    if (message.entries.length > 0)
-      this.#stamps.observeAppend(message, this.#driver.status(), this.#driver.memoryLog, this.#applier.mark);
+    if (message.entries.length > 0) this.#stamps.observeEntries(message.entries, this.#driver.status());
     if (taken) {
       this.#pace.observe(message);
       this.#hints.observe(message);
@@ -242,7 +241,9 @@ export class Replica<Result, Event> {
 
   /** Appends proposals of one member to this node's log. False: certainly not appended. */
   append(proposals: readonly { readonly tag: ProposalTag; readonly command: Uint8Array }[]): boolean {
-    if (!this.#options.diskSpace.acceptsProposals) return false;
+    const { role, term } = this.#driver.status();
+    if (role !== 'leader' || !this.#options.diskSpace.acceptsProposals) return false;
+    this.#stamps.lead(term, this.#driver.memoryLog, this.#applier.mark);
     const time = this.#stamps.stamp();
     const taken = this.#driver.propose(
       proposals.map(({ tag, command }) => encodeEnvelope(tag, time, command)),
@@ -390,7 +391,7 @@ export class Replica<Result, Event> {
   }
 
   #replaced(mark: AppliedMark): void {
-    this.#stamps.observe(mark);
+    this.#stamps.observe(mark.clusterMs);
     this.#applier.reset(mark);
     this.#ports.replaced(mark);
   }
