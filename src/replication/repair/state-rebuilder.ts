@@ -6,6 +6,7 @@ import type { PeerTransport } from '../ports/peer-transport.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { CoreStart } from '../replica/driver.ts';
 import { type Disks, type Found, joinCopy, type KeptLog } from '../replica/recovery.ts';
+import { loadInstalled } from '../replica/snapshot-install.ts';
 import { type FetchedCopy, fetchCopy } from '../replica/snapshot-transfer.ts';
 
 const RETRY_MS = 500;
@@ -189,13 +190,13 @@ export class StateRebuilder {
     { install, mark: { index, term }, node }: PeerCopy,
     { log, reason }: Rebuild,
   ): Promise<void> {
-    const { identity, machine, store, logger, engine } = this.#options;
+    const { identity, logger, engine } = this.#options;
     // After a crash between the two, the next start restarts the log after the copy.
     await identity.markInstalling({ index, term });
     const mark = await install.commit();
     logger.warn({ node, index }, 'state replaced by a copy from another node');
     const core = await joinCopy(this.#options, log);
-    await machine.load(store.rows(), mark.clusterMs);
+    await loadInstalled(this.#options, mark);
     if (this.#stopped) return;
     this.#rebuild = null;
     this.#noteRepair(`state: rebuilt from node ${node}, for this reason: ${reason} Look at the disk.`);

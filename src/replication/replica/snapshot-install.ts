@@ -1,7 +1,9 @@
 /** The two steps with which a received copy replaces the state. The driver restarts the log between them. */
 import { assert } from '../../base/assert.ts';
+import { CodedError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Snapshot } from '../../raft/index.ts';
+import { isReplaceable } from '../../store/repair.ts';
 import type { AppliedMark, StateStore } from '../../store/state-store.ts';
 import { decodeDirectory, requireKnownFormat } from '../formats/members.ts';
 import { defaultFormats, type EngineFormats } from '../formats/versions.ts';
@@ -42,7 +44,25 @@ export async function loadCopy(
   await identity.markInstalling(null);
   const mark = store.mark;
   assert(mark !== null, 'an installed copy has a position');
-  await machine.load(store.rows(), mark.clusterMs);
+  await loadInstalled({ machine, store }, mark);
   logger.info({ index: mark.index }, 'snapshot installed');
   loaded(mark);
+}
+
+/**
+ * Loads a copy that was verified and written a moment ago. Damage is then reported as a failure of the disk: the node is restarted and fetches
+ * another copy, while `DATA_DAMAGED` would wait for an operator.
+ */
+export async function loadInstalled(
+  { machine, store }: Pick<InstallOptions, 'machine' | 'store'>,
+  mark: AppliedMark,
+): Promise<void> {
+  try {
+    await machine.load(store.rows(), mark.clusterMs);
+  } catch (cause) {
+    if (!isReplaceable(cause)) throw cause;
+    throw new CodedError('DISK_FAILED', `The new copy of the state cannot be read back. ${cause.message}`, {
+      cause,
+    });
+  }
 }

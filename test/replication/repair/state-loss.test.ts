@@ -79,6 +79,37 @@ t.test('state loss: a node with a compacted log fetches a snapshot and stays the
   await cluster.stopAll();
 });
 
+for (const reason of ['damaged', 'lagging'] as const) {
+  t.test(
+    `state loss: a ${reason} node whose disk alters its new copy fails, and a restart repairs it`,
+    async (t) => {
+      const cluster = await TestCluster.led(3, small);
+      await fill(cluster, cluster.led.id, 'a', 500);
+      await cluster.converge();
+      await cluster.clock.advance(500);
+      const victim = cluster.followers[0]?.id ?? 0;
+      await cluster.stop(victim);
+      if (reason === 'damaged') await damageState(cluster, victim);
+      else await fill(cluster, cluster.led.id, 'b', 500);
+      await cluster.clock.advance(500);
+      const { machine, fatal } = await cluster.start(victim);
+      const load = machine.load.bind(machine);
+      machine.load = async (rows) => {
+        const copy = [...cluster.machineOf(victim).databases.values()].at(-1);
+        await copy?.put('r!t/00000001', Buffer.from('altered by the disk'));
+        await load(rows);
+      };
+      await cluster.until('the node fails', () => fatal.length > 0);
+      t.match(fatal, [{ code: 'DISK_FAILED', message: /^The new copy of the state .* is damaged/ }]);
+      cluster.crash(victim);
+      await cluster.start(victim);
+      await cluster.converge();
+      checkSameTexts(t, cluster);
+      await cluster.stopAll();
+    },
+  );
+}
+
 t.test('state loss: a state that ends before the first log entry is replaced', async (t) => {
   const cluster = await TestCluster.led(3, small);
   await fill(cluster, cluster.led.id, 'a', 50);
