@@ -6,6 +6,7 @@ import { readPlan } from './stored-plan.ts';
 /**
  * Shrunk plans that once exposed a bug of the program or of the simulator. Each checks a rule, which also has a unit test:
  *
+ * - change-before-snapshot: a change of members is not applied after the core has accepted a later snapshot
  * - cluster-time-jump: a leader continues the cluster time at the end of its log, even if it has seen a later one
  * - concurrent-snapshots: a follower fetches no snapshot while it installs another one
  * - damage-after-crash: in a log without a seal, damage to the newest record is a torn write

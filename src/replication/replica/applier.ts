@@ -40,6 +40,8 @@ export interface AppliedSlice<Result, Event> {
 export interface ApplierPorts<Result, Event> {
   applied(slice: AppliedSlice<Result, Event>): void;
   applyConfChange(change: ConfChange): ConfState;
+  /** Index of the snapshot that the core has accepted and that is being installed, or null. */
+  installingIndex(): number | null;
   membersChanged(directory: Directory): void;
   /** Passes on the responses of a completed message of the core. */
   release(responses: readonly Message[]): void;
@@ -202,6 +204,8 @@ export class Applier<Result, Event> {
     const { index, term } = entry;
     // Already covered by a snapshot.
     if (index <= this.#mark.index) return;
+    // The core already has the members of a snapshot that is being installed: an earlier change must not alter them.
+    if (index <= (this.#ports.installingIndex() ?? 0)) return;
     const change = confChangeOf(entry);
     if (change !== null) {
       this.#changeMembers(change);

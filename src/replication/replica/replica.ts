@@ -134,6 +134,7 @@ export class Replica<Result, Event> {
     const ports: ApplierPorts<Result, Event> = {
       applied: (slice) => this.#ports.applied(slice),
       applyConfChange: (change) => this.#driver.applyConfChange(change),
+      installingIndex: () => this.#driver.installingIndex,
       membersChanged: (directory) => this.#ports.membersChanged(directory),
       release: (responses) => this.#driver.release(responses),
       fatal: (error) => this.#ports.fatal(error),

@@ -9,7 +9,7 @@ import {
   foundedBy,
   memberOf,
 } from '../../../src/replication/formats/members.ts';
-import { type AppliedSlice, Applier } from '../../../src/replication/replica/applier.ts';
+import { type AppliedSlice, Applier, type ApplierPorts } from '../../../src/replication/replica/applier.ts';
 import type { AppliedMark, StateStore } from '../../../src/store/state-store.ts';
 import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
 import { ToyMachine, type ToyResult } from '../support/toy-machine.ts';
@@ -39,6 +39,7 @@ const directory = foundedBy([memberOf({ id: 1, host: 'h', peerPort: 1, chatPort:
 function applierOf(
   store: HeldStore,
   clock: Clock = new VirtualClock(),
+  ports: Partial<ApplierPorts<ToyResult, string>> = {},
 ): {
   applier: Applier<ToyResult, string>;
   slices: AppliedSlice<ToyResult, string>[];
@@ -63,11 +64,13 @@ function applierOf(
       ports: {
         applied: (slice) => slices.push(slice),
         applyConfChange: () => ({ ...directory.conf, voters: [11, 12] }),
+        installingIndex: () => null,
         membersChanged: () => undefined,
         release: (responses) => {
           released += responses.length;
         },
         fatal: (error) => fatal.push(error),
+        ...ports,
       },
     },
     { index: 1, term: 1, wallMs: 0, clusterMs: 0, engine: encodeDirectory(directory) },
@@ -134,6 +137,25 @@ t.test('applier: stops before commands of an unknown format', (t) => {
   t.match(fatal, [{ code: 'DATA_NEWER' }]);
   t.strictSame([machine.texts, store.staged], [[], []]);
   t.end();
+});
+
+t.test('applier: skips waiting entries once the core has accepted a snapshot that covers them', async (t) => {
+  let installingIndex: number | null = null;
+  const { applier, machine, fatal, released } = applierOf(new HeldStore(), new VirtualClock(), {
+    installingIndex: () => installingIndex,
+    applyConfChange: () => {
+      throw new Error("the change would alter the snapshot's members");
+    },
+  });
+  const leave = encodeConfChange({ version: 2, transition: 'auto', changes: [], context: new Uint8Array(0) });
+  const change: Entry = { term: 2, index: 3, type: 'conf-change-v2', data: leave };
+  applier.enqueue(work(2, 1));
+  applier.enqueue(makeMessage('MsgStorageApply', 0, 11, 0, { entries: [change] }), true);
+  applier.enqueue(work(4, 2), true);
+  installingIndex = 9;
+  await applier.idle();
+  t.strictSame([fatal, machine.texts, applier.mark.index], [[], ['c2'], 2]);
+  t.equal(released(), 2, 'the core is told that they are done');
 });
 
 t.test('applier: waits while the store has too many unwritten bytes', async (t) => {
