@@ -41,6 +41,7 @@ import { SharedEvents } from './native/shared-events.ts';
 import { SilentNodes } from './native/silent-nodes.ts';
 import { Utilization } from './native/utilization.ts';
 import { Purger } from './purger.ts';
+import { withMaskedDiskErrors } from './reads/disk-errors.ts';
 import { limitReads } from './reads/limited-store.ts';
 import type { SearchPort } from './reads/message-search.ts';
 import { FanOutLimit } from './requests/fan-out-limit.ts';
@@ -138,7 +139,7 @@ export class Edge {
     this.service = new Service({
       engine,
       view,
-      store,
+      store: withMaskedDiskErrors(store),
       presence,
       watchers,
       pacer: new WriterPacer(floods, new FanOutLimit({ view, presence, clock }), clock),

@@ -9,6 +9,7 @@ import type { ChatView } from '../../chat/vocabulary/view.ts';
 import type { Files } from '../../files/files.ts';
 import { type ChunkAddress, chunkBytes } from '../../protocol/manifest.ts';
 import type { StateStore } from '../../store/state-store.ts';
+import { withMaskedDiskErrors } from '../reads/disk-errors.ts';
 import { throttled } from './throttle.ts';
 
 export interface DownloadsOptions {
@@ -22,7 +23,7 @@ export class Downloads {
   readonly #options: DownloadsOptions;
 
   constructor(options: DownloadsOptions) {
-    this.#options = options;
+    this.#options = { ...options, store: withMaskedDiskErrors(options.store) };
   }
 
   /** Call it after a read barrier. Rejects with UNKNOWN_FILE also when the account may not read the file. */

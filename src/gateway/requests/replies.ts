@@ -4,6 +4,7 @@ import type { Command } from '../../chat/commands/registry.ts';
 import type { Receipt, Result } from '../../chat/vocabulary/types.ts';
 import type { Reply, Success } from '../../protocol/requests.ts';
 import type { Outcome, ProposalSource } from '../../replication/ports/engine.ts';
+import { maskDiskError } from '../reads/disk-errors.ts';
 
 /** Proposes a command of the node itself, without an actor. Callers have authorized it. */
 export type ProposeOwn = (command: Command, source?: ProposalSource) => Promise<Outcome<Result>>;
@@ -34,15 +35,9 @@ export function rejection(code: ErrorCode, text: string = errorTable[code].text)
   return { kind: 'rejection', code, text };
 }
 
-/**
- * Rejection of a failed read. A damaged disk is reported as UNAVAILABLE: other nodes have the data, and this one stops or repairs itself.
- */
 export function readRejection(error: unknown): Rejection {
-  if (!(error instanceof CodedError)) return rejection('INTERNAL');
-  const isOfDisk = error.code === 'DISK_FAILED' || error.code === 'DATA_DAMAGED';
-  return isOfDisk
-    ? rejection('UNAVAILABLE', 'This node cannot read its disk, try again.')
-    : rejection(error.code, error.message);
+  const masked = maskDiskError(error);
+  return masked instanceof CodedError ? rejection(masked.code, masked.message) : rejection('INTERNAL');
 }
 
 /** Several operations share a receipt: the answer names what was asked. */

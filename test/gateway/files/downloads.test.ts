@@ -1,4 +1,5 @@
 import t from 'tap';
+import { CodedError } from '../../../src/base/errors.ts';
 import { parseRange } from '../../../src/gateway/api/byte-range.ts';
 import { chunkBytes } from '../../../src/protocol/manifest.ts';
 import { makeFile, type TestFile } from '../../files/support/file-cluster.ts';
@@ -62,6 +63,18 @@ const [ann, bob, eve] = await Promise.all([
 ]);
 await upload(first, ann, file);
 const id = await send(ann, 'bob', file);
+
+t.test(
+  'file: a node with a damaged state answers UNAVAILABLE, so that the client asks another',
+  async (t) => {
+    t.teardown(() => {
+      third.engine.store.failure = null;
+    });
+    third.engine.store.failure = new CodedError('DATA_DAMAGED');
+    const answer = await get(third, ann, `${id}`);
+    t.match([answer.status, await answer.json()], [503, { code: 'UNAVAILABLE' }]);
+  },
+);
 
 t.test('file: the recipient gets its name, type and size, and can download it from any node', async (t) => {
   const message = await bob.client.next((frame) => frame.ev === 'message' && frame.index === id);

@@ -39,10 +39,11 @@ t.test('native: register, log in, send, and both members get the message', async
 });
 
 t.test(
-  'native: a node with a failed disk answers reads with UNAVAILABLE and hides the details',
+  'native: a node with a failed disk answers UNAVAILABLE whenever it must read, and hides the details',
   async (t) => {
     const eve = await NativeClient.join(one.httpPort, 'eve');
-    await eve.change({ op: 'send', to: 'eve', text: 'note' });
+    const { value } = await eve.change({ op: 'send', to: 'eve', text: 'note' });
+    const { conversation } = value as { conversation: string };
     t.teardown(() => {
       one.engine.store.failure = null;
       eve.close();
@@ -53,7 +54,17 @@ t.test(
     };
     for (const code of ['DISK_FAILED', 'DATA_DAMAGED'] as const) {
       const reply = await readWith(new CodedError(code, 'wal/1.log: EIO'));
-      t.match(reply, { ok: false, code: 'UNAVAILABLE', text: 'This node cannot read its disk, try again.' });
+      const unavailable = {
+        ok: false,
+        code: 'UNAVAILABLE',
+        text: 'This node cannot read its disk, try again.',
+      };
+      t.match(reply, unavailable);
+      for (const change of [
+        { op: 'edit', conversation, sequence: 1, text: 'changed' },
+        { op: 'send', to: 'eve', thread: 1, text: 'reply' },
+      ])
+        t.match(await eve.change(change), unavailable, change.op);
     }
     t.match(await readWith(new Error('a mistake')), { ok: false, code: 'INTERNAL' });
   },
