@@ -61,6 +61,8 @@ export class Actor {
   #uploads = 0;
   /** Number of earlier sessions. A new session receives again what the last one had not acknowledged. */
   #generation = 0;
+  /** The session with which the client was restarted, until a node has confirmed that it is logged in. */
+  #unconfirmedSession: string | null = null;
   /** Account that a contender is logged in to. */
   #heldName: string | null = null;
   /** Deletions without a known outcome. They may end the session later, even after a restart of this client. */
@@ -91,6 +93,8 @@ export class Actor {
       onStatus: ({ kind }) => {
         if (kind === 'connected') this.#connectedMs = this.#options.world.nowMs;
         if (kind === 'session-lost') this.#sessionLost(client);
+        if (kind === 'resumed') this.#unconfirmedSession = null;
+        if (kind === 'connecting') this.#noticeReplacedSession();
       },
     });
     const { records } = this.#options;
@@ -193,6 +197,13 @@ export class Actor {
     this.#generation++;
     this.#options.records.answers.recordLostSession(this.name, this.#openDeletions > 0);
     if (this.#shouldLogIn) void this.join();
+  }
+
+  /** A restarted client whose session has ended begins another one without reporting a loss. */
+  #noticeReplacedSession(): void {
+    if (this.#unconfirmedSession === null || this.#unconfirmedSession === this.#client.session.id) return;
+    this.#unconfirmedSession = null;
+    this.#generation++;
   }
 
   #recordRequest(op: RequestedOperation): (reply: Reply) => void {
@@ -354,7 +365,9 @@ export class Actor {
       this.#generation++;
       this.#hasJoined = false;
     }
+    this.#unconfirmedSession = null;
     this.#client = this.#newClient(anew ? null : { session, after: cursor });
+    if (!anew) this.#unconfirmedSession = session.id;
     this.#repeatPending(anew);
     if (this.#shouldLogIn) this.#retryLater(() => void this.join());
   }

@@ -85,7 +85,7 @@ export class Injector {
         this.#awaitedWrites.set(fault.write, fault);
         return true;
       case 'retire':
-        if (!operator.claim(fault.node)) return false;
+        if (this.#isLastIntactCopy(fault.node) || !operator.claim(fault.node)) return false;
         operator.retire(fault.node);
         return true;
       case 'depose':
