@@ -26,7 +26,7 @@ export interface SessionHost {
   status(status: Status): void;
   /** The session has ended: none of its messages will follow. */
   ended(): void;
-  /** Presents the new session to the node. */
+  /** Presents the session to the node on a new connection. */
   reconnect(): void;
 }
 
@@ -87,6 +87,9 @@ export class SessionKeeper {
     if (reply.kind !== 'receipt') {
       if (request === this.#latestWatch && (reply.kind === 'unknown' || errorTable[reply.code]?.retry))
         this.#watchAgain(timings.watchRetryMs);
+      // A login that was given up has taken effect after all. The next welcome names the user.
+      if (reply.kind === 'rejection' && reply.code === 'ALREADY_LOGGED_IN' && this.#user === null)
+        this.#host.reconnect();
       return;
     }
     if (reply.value.op === 'login') {
