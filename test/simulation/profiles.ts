@@ -24,6 +24,7 @@ export const profileNames = [
   'devices',
   'purges',
   'proxy',
+  'mixed',
   'everything',
 ] as const;
 export type ProfileName = (typeof profileNames)[number];
@@ -185,6 +186,15 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
   devices: { faults: all, pick: 0.5, everyMs: 3_500, hasPages: true, hasSecondDevice: true },
   purges: { faults: all, pick: 0.7, everyMs: 2_000, hasPages: true, hasBots: true, hasShortLog: true },
   proxy: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true, hasProxy: true },
+  /** Combines what other profiles keep apart: damage, changes of members and torn writes while snapshots are sent and messages are edited. */
+  mixed: {
+    faults: { ...all, rot: 15, 'stalled-disk': 6, 'power-in-write': 5, 'client-anew': 3, wipe: 4, retire: 5 },
+    pick: 0.75,
+    everyMs: 2_000,
+    amends: true,
+    marksRead: true,
+    hasShortLog: true,
+  },
   everything: { faults: all, pick: 0.5, everyMs: 3_500 },
 };
 
