@@ -236,7 +236,8 @@ export class RaftLog {
 
   /** Whether a committed configuration change is not applied yet, so this node may not know its quorum. */
   hasUnappliedConfChange(): boolean {
-    let lo = this.applied + 1;
+    // A driver that applies a batch in parts may compact the first ones before it acknowledges the batch.
+    let lo = Math.max(this.applied + 1, this.firstIndex());
     while (lo <= this.committed) {
       const page = this.slice(lo, this.committed + 1, SCAN_PAGE_BYTES);
       if (page.some((entry) => entry.type !== 'normal')) return true;

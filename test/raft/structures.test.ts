@@ -304,3 +304,19 @@ t.test('configuration: any change either results in a valid configuration or is 
   await fc.assert(property, runs);
   t.pass();
 });
+
+t.test(
+  'log: the search for a change of members skips entries that are compacted before their acknowledgement',
+  (t) => {
+    const storage = new MemoryLog();
+    storage.append([entry(1, 1, 10), { ...entry(1, 2, 10), type: 'conf-change-v2' }, entry(1, 3, 10)]);
+    const log = new RaftLog(storage, silentLogger, 1000);
+    log.commitTo(3);
+    log.acceptApplying(3, 0, false);
+    storage.compact(1);
+    t.equal(log.hasUnappliedConfChange(), true);
+    storage.compact(2);
+    t.equal(log.hasUnappliedConfChange(), false);
+    t.end();
+  },
+);
