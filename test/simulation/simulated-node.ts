@@ -68,6 +68,7 @@ export class SimulatedNode {
   #store: StateStore | null = null;
   #files: Files | null = null;
   #chat: ChatMachine | null = null;
+  #stopping: Promise<void> | null = null;
   incarnation = 0;
 
   constructor(machine: Machine, environment: NodeEnvironment, onFatal: (error: unknown) => void) {
@@ -213,8 +214,13 @@ export class SimulatedNode {
     this.host.world.after(delayMs, 'timer', this.host, action);
   }
 
-  /** Like `main` on SIGTERM: hands over leadership, disconnects clients, closes files. */
-  async stop(): Promise<void> {
+  /** Like `main` on SIGTERM: hands over leadership, disconnects clients, closes files. A second call waits for the first. */
+  stop(): Promise<void> {
+    this.#stopping ??= this.#stop();
+    return this.#stopping;
+  }
+
+  async #stop(): Promise<void> {
     const [handle, edge] = [this.#handle, this.#edge];
     if (handle === null || edge === null) return;
     const { engine } = handle;
