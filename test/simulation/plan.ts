@@ -149,7 +149,7 @@ function withPages(plan: Plan, random: Random): Plan {
 type Chosen = Omit<Plan, 'faults' | 'actions'>;
 
 function planFaults({ profile, endMs, nodes }: Chosen, random: Random): readonly PlannedFault[] {
-  const { faults, pick, everyMs } = profiles[profile];
+  const { faults, pick, everyMs, hitsRecoveries } = profiles[profile];
   const kinds: FaultKind[] = [];
   for (const [kind, weight] of entriesOf(faults)) {
     if (random.fraction() >= pick || (nodes === 1 && needOtherNodes.has(kind))) continue;
@@ -163,8 +163,24 @@ function planFaults({ profile, endMs, nodes }: Chosen, random: Random): readonly
     atMs += Math.ceil(meanMs * 2 * random.fraction());
     if (atMs > endMs - LAST_FAULT_MS) return planned;
     const kind = kinds[random.below(kinds.length)];
-    if (kind !== undefined) planned.push({ atMs, fault: makeFault(kind, nodes, random) });
+    if (kind === undefined) continue;
+    let next: PlannedFault = { atMs, fault: makeFault(kind, nodes, random) };
+    while (next.atMs <= endMs - LAST_FAULT_MS) {
+      planned.push(next);
+      if (hitsRecoveries !== true || random.below(3) === 0) break;
+      next = soonAfter(next, makeFault(kinds[random.below(kinds.length)] ?? kind, nodes, random), random);
+    }
   }
+}
+
+/** Places a fault at most a second after the end of another one, often on the same node, which is then starting or catching up. */
+function soonAfter({ atMs, fault: before }: PlannedFault, fault: Fault, random: Random): PlannedFault {
+  const gapMs = random.fraction() * 4 ** (1 + random.below(5));
+  const hitsSameNode = 'node' in before && 'node' in fault && !('other' in fault) && random.below(2) === 0;
+  return {
+    atMs: atMs + ('forMs' in before ? before.forMs : 0) + gapMs,
+    fault: hitsSameNode ? { ...fault, node: before.node } : fault,
+  };
 }
 
 function entriesOf(faults: Readonly<Partial<Record<FaultKind, number>>>): [FaultKind, number][] {

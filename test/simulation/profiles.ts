@@ -58,6 +58,8 @@ export interface Profile {
   readonly hasProxy?: true;
   /** The log is compacted every few entries. */
   readonly hasShortLog?: true;
+  /** Most faults are followed by another one, just after they end. */
+  readonly hitsRecoveries?: true;
   /** Runs `MajorityWatch`. */
   readonly watchesMajority?: true;
 }
@@ -190,10 +192,11 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
   mixed: {
     faults: { ...all, rot: 15, 'stalled-disk': 6, 'power-in-write': 5, 'client-anew': 3, wipe: 4, retire: 5 },
     pick: 0.75,
-    everyMs: 2_000,
+    everyMs: 4_000,
     amends: true,
     marksRead: true,
     hasShortLog: true,
+    hitsRecoveries: true,
   },
   everything: { faults: all, pick: 0.5, everyMs: 3_500 },
 };
