@@ -268,6 +268,25 @@ t.test(
   },
 );
 
+t.test('client: the next login finds out that one which was given up has taken effect', async (t) => {
+  const { clock, cluster, client, kinds } = world({ giveUpMs: 200 });
+  cluster.accounts.set('ann', 'pw');
+  const logIn = async (): Promise<Reply> => {
+    const outcome = client.login('ann', 'pw');
+    await clock.advance(400);
+    return await outcome;
+  };
+  const resumptions = (): number => kinds().filter((kind) => kind === 'resumed').length;
+  await clock.advance(100);
+  cluster.losesReplies = 1;
+  t.match(await logIn(), { kind: 'unknown' });
+  t.equal(client.user, null);
+  t.match(await logIn(), { code: 'ALREADY_LOGGED_IN' });
+  t.strictSame([client.user, resumptions()], ['ann', 1]);
+  t.match(await logIn(), { code: 'ALREADY_LOGGED_IN' });
+  t.equal(resumptions(), 1, 'a client that knows its user keeps its connection');
+});
+
 t.test('client: unanswered reads are repeated on the next node', async (t) => {
   const { clock, cluster, client } = await loggedIn();
   cluster.setLeader(null);

@@ -6,7 +6,7 @@ import type { ListRequest } from '../../protocol/request-kinds.ts';
 import type { MessageEntry, Reply } from '../../protocol/requests.ts';
 import type { ConnectionContext } from '../connections/context.ts';
 import { pageItems } from '../reads/name-lists.ts';
-import { readRejection } from '../requests/replies.ts';
+import { rejectionFor } from '../requests/replies.ts';
 import type { WaitForSlot } from '../requests/service.ts';
 import type { FrameWriter } from './frame-writer.ts';
 import type { NativeDependencies } from './native-dependencies.ts';
@@ -43,7 +43,7 @@ export async function replyInPages(
     await writePages(writer, { q, ...staleMarkOf(request) }, pages);
   } catch (error) {
     logger.error({ cause: causeOf(error) }, 'a conversation cannot be read');
-    finish(readRejection(error));
+    finish(rejectionFor(error));
   }
 }
 

@@ -1,7 +1,5 @@
 import { CodedError } from '../../base/errors.ts';
-import type { StateStore } from '../../store/state-store.ts';
-
-type Streams = Pick<StateStore, 'readStream'>;
+import type { Streams } from './limited-store.ts';
 
 /**
  * Turns an error of this node's disk into UNAVAILABLE, so that the client asks another node: those have the data, and this one stops or
@@ -14,7 +12,7 @@ export function maskDiskError(error: unknown): unknown {
   return new CodedError('UNAVAILABLE', 'This node cannot read its disk, try again.', { cause: error });
 }
 
-/** A store for the requests of clients. Changes read too: an edit, for example, reads its message. */
+/** Applies `maskDiskError` to every read of the store. */
 export function withMaskedDiskErrors(store: Streams): Streams {
   return {
     readStream: (stream, range) =>

@@ -6,7 +6,7 @@ import type { StateStore } from '../../store/state-store.ts';
 /** A read takes several turns of the event loop, so fewer would slow down a crowded node. */
 export const storeReadsAtOnce = 64;
 
-type Streams = Pick<StateStore, 'readStream'>;
+export type Streams = Pick<StateStore, 'readStream'>;
 
 /**
  * Limits the concurrent reads of all clients, which take memory and queue ahead of the log's writes in the thread pool. The limits of the

@@ -35,7 +35,7 @@ export function rejection(code: ErrorCode, text: string = errorTable[code].text)
   return { kind: 'rejection', code, text };
 }
 
-export function readRejection(error: unknown): Rejection {
+export function rejectionFor(error: unknown): Rejection {
   const masked = maskDiskError(error);
   return masked instanceof CodedError ? rejection(masked.code, masked.message) : rejection('INTERNAL');
 }

@@ -50,7 +50,7 @@ import { PasswordlessLogin } from './passwordless-login.ts';
 import { isPublic, type Policy } from './policy.ts';
 import { Proposer } from './proposer.ts';
 import { ReadService } from './read-service.ts';
-import { answeredAs, type ProposeOwn, readRejection, refused, rejection } from './replies.ts';
+import { answeredAs, type ProposeOwn, refused, rejection, rejectionFor } from './replies.ts';
 import { identityOf, scopeFault } from './scopes.ts';
 import { TokenService } from './token-service.ts';
 import type { WriterPacer } from './writer-pacer.ts';
@@ -243,9 +243,7 @@ export class Service {
     request: ClientRequest,
     numbering: Numbering | null,
   ): Reply {
-    if (error instanceof CodedError) {
-      return isRead(request) ? readRejection(error) : rejection(error.code, error.message);
-    }
+    if (error instanceof CodedError) return rejectionFor(error);
     const cause = error instanceof Error ? (error.stack ?? error.message) : String(error);
     // Names the request in the log by a prefix of the session id, which is no credential, and the sequence.
     const number = numbering === null ? '' : `/${numbering.sequence}`;

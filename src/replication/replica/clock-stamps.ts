@@ -26,7 +26,8 @@ export const maxClockLagMs = 10_000;
  */
 export class ClockStamps {
   readonly #clock: Clock;
-  #ledTerm = 0;
+  /** The term in which the wall time was last read from the log. */
+  #wallTimeTerm = 0;
   #wallMs = 0;
   #clusterMs = 0;
   #sinceMs: number;
@@ -67,9 +68,9 @@ export class ClockStamps {
    * A leader calls this before `stamp`. Once in each term, it continues the wall time from the log. All entries of earlier terms are in the
    * durable log then, since a candidate leads only after its own vote is written.
    */
-  lead(term: number, log: DurableLog, applied: Applied): void {
-    if (term === this.#ledTerm) return;
-    this.#ledTerm = term;
+  continueWallTime(term: number, log: DurableLog, applied: Applied): void {
+    if (term === this.#wallTimeTerm) return;
+    this.#wallTimeTerm = term;
     this.#wallMs = newestWallMs(log, applied);
   }
 

@@ -244,7 +244,7 @@ export class Replica<Result, Event> {
   append(proposals: readonly { readonly tag: ProposalTag; readonly command: Uint8Array }[]): boolean {
     const { role, term } = this.#driver.status();
     if (role !== 'leader' || !this.#options.diskSpace.acceptsProposals) return false;
-    this.#stamps.lead(term, this.#driver.memoryLog, this.#applier.mark);
+    this.#stamps.continueWallTime(term, this.#driver.memoryLog, this.#applier.mark);
     const time = this.#stamps.stamp();
     const taken = this.#driver.propose(
       proposals.map(({ tag, command }) => encodeEnvelope(tag, time, command)),

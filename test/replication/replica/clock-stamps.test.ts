@@ -18,7 +18,7 @@ t.test(
       after: () => ({ cancel: () => undefined }),
     });
     stamps.observe(100);
-    stamps.lead(1, emptyLog, { index: 0, wallMs: 5_000 });
+    stamps.continueWallTime(1, emptyLog, { index: 0, wallMs: 5_000 });
     t.strictSame(stamps.stamp(), { wallMs: 5_000, clusterMs: 100 }, 'not before an observed timestamp');
     for (let i = 0; i < 10; i++) {
       nowMs += 0.5;
@@ -44,7 +44,7 @@ t.test('time: timestamps follow at once when a wall clock that was hours ahead i
   wallMs = 5_000;
   t.strictSame(stamps.stamp(), { wallMs: 5_000, clusterMs: 0 });
   stamps.observe(7);
-  stamps.lead(1, emptyLog, { index: 0, wallMs: 18_000_000 });
+  stamps.continueWallTime(1, emptyLog, { index: 0, wallMs: 18_000_000 });
   t.strictSame(
     stamps.stamp(),
     { wallMs: 5_000, clusterMs: 7 },
@@ -100,7 +100,7 @@ t.test('time: in each term, wall time continues from the newest entry of the log
   const log = new PackedLog({ index: 4, term: 1 });
   const stamps = new ClockStamps({ monotonicMs: () => 0, wallMs: () => 39_000 } as Clock);
   const stampIn = (term: number): number => {
-    stamps.lead(term, log, { index: 4, wallMs: 40_000 });
+    stamps.continueWallTime(term, log, { index: 4, wallMs: 40_000 });
     return stamps.stamp().wallMs;
   };
   log.append([entry(5, 1, 41_000), entry(6, 2), entry(7, 2, 30_000)]);
