@@ -1,6 +1,7 @@
 /**
  * `npm test`: runs all test files but those of `--long` and `--extra`. With words, `npm test -- WORD…` runs the files whose path contains
  * one of them. `--quick` leaves out the files of `test/slow.json`, which `--record` writes after a run of all.
+ * `--within SECONDS` skips the files that might end later.
  */
 import '../src/cli/program/require-node.ts';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -49,6 +50,7 @@ const { values: options, positionals: words } = parseArgs({
     long: { type: 'boolean' },
     extra: { type: 'boolean' },
     record: { type: 'boolean' },
+    within: { type: 'string' },
     jobs: { type: 'string' },
   },
 });
@@ -80,7 +82,8 @@ function report({ name }: BatchFile, result: FileResult): void {
   total.skipped += result.skipped;
   seconds.set(name, result.seconds);
   skips.push(...result.skips.map((skip) => `${name}: ${skip}`));
-  const mark = result.failed === 0 ? 'ok    ' : 'FAILED';
+  const isSkipped = result.passed === 0 && result.skipped > 0;
+  const mark = result.failed > 0 ? 'FAILED' : isSkipped ? 'skip  ' : 'ok    ';
   console.log(`${mark} ${result.seconds.toFixed(1).padStart(5)} s  ${name} (${result.passed})`);
   if (result.failed > 0) failures.push(`— test/${name}.test.ts`, ...result.failures);
 }
@@ -104,6 +107,7 @@ const pool = {
   host: join(directory, 'host.js'),
   jobs: Number(options.jobs ?? Math.ceil(1.5 * availableParallelism())),
   timeoutMs,
+  deadlineMs: 1_000 * Number(options.within ?? Number.POSITIVE_INFINITY),
   cwd: checkout,
   flags,
 };
@@ -120,4 +124,4 @@ if (failures.length > 0) console.log(['', ...failures].join('\n'));
 const minutes = ((performance.now() - startedMs) / 60_000).toFixed(1);
 console.log(`${names.length} files in ${minutes} minutes`);
 console.log(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`);
-process.exitCode = total.failed === 0 && total.passed > 0 ? 0 : 1;
+process.exitCode = total.failed === 0 && total.passed + total.skipped > 0 ? 0 : 1;

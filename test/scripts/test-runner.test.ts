@@ -27,10 +27,17 @@ const built = await buildTests(
   Object.fromEntries(Object.keys(sources).map((name) => [name, join(written, `${name}.js`)])),
 );
 
-async function run(names: readonly string[], timeoutMs = 60_000): Promise<FileResult[]> {
+async function run(
+  names: readonly string[],
+  { timeoutMs = 60_000, deadlineMs = Number.POSITIVE_INFINITY, seconds = [] as readonly number[] } = {},
+): Promise<FileResult[]> {
   const results: FileResult[] = [];
-  const batch = names.map((name) => ({ program: join(built, `${name}.js`), env: process.env }));
-  const pool = { host: join(built, 'host.js'), jobs: 1, timeoutMs, cwd: checkout, flags: [] };
+  const batch = names.map((name, at) => ({
+    program: join(built, `${name}.js`),
+    seconds: seconds[at] ?? 1,
+    env: process.env,
+  }));
+  const pool = { host: join(built, 'host.js'), jobs: 1, timeoutMs, deadlineMs, cwd: checkout, flags: [] };
   await runBatches([batch], pool, (_, result) => results.push(result));
   return results;
 }
@@ -66,8 +73,15 @@ t.test('test runner: each kind of failure counts for its own file', async (t) =>
 });
 
 t.test('test runner: a file that leaves a timer running fails', async (t) => {
-  const [leaks] = await run(['leaks', 'first'], 2_000);
+  const [leaks] = await run(['leaks', 'first'], { timeoutMs: 2_000 });
   t.match(leaks, { failed: 1, failures: ['ended with SIGKILL'] });
+});
+
+t.test('test runner: a file that might end after the deadline is a counted skip', async (t) => {
+  const deadlineMs = performance.now() + 1_000_000;
+  // The last file fits only because the first one ends sooner than usual.
+  const results = await run(['first', 'differs', 'fresh'], { deadlineMs, seconds: [400, 600, 400] });
+  t.match(results, [{ passed: 2 }, { failed: 0, skipped: 1, skips: [/too little time/] }, { passed: 1 }]);
 });
 
 t.test('test runner: a batch has files of one folder, for a limited time', async (t) => {

@@ -7,6 +7,8 @@ import { withSourcePositions } from './source-positions.ts';
 
 /** A file's own limit ends earlier, and says what it waited for. */
 const graceFactor = 1.05;
+/** A slow machine takes this many times the usual time of a file. */
+const slowFactor = 2;
 
 export interface FileResult extends TestResult {
   readonly seconds: number;
@@ -14,6 +16,8 @@ export interface FileResult extends TestResult {
 
 export interface TestProgram {
   readonly program: string;
+  /** Its usual time. */
+  readonly seconds: number;
   /** The same for all files of a batch. */
   readonly env: NodeJS.ProcessEnv;
 }
@@ -24,10 +28,21 @@ export interface TestPool {
   readonly jobs: number;
   /** For each file. */
   readonly timeoutMs: number;
+  /** By `performance.now()`. A file that might not end before it is skipped. */
+  readonly deadlineMs: number;
   readonly cwd: string;
   /** For Node.js. */
   readonly flags: readonly string[];
 }
+
+const outOfTime: FileResult = {
+  passed: 0,
+  failed: 0,
+  skipped: 1,
+  failures: [],
+  skips: ['the whole file, since too little time is left'],
+  seconds: 0,
+};
 
 type Report<File> = (file: File, result: FileResult) => void;
 
@@ -40,10 +55,35 @@ export async function runBatches<File extends TestProgram>(
   const waiting = [...batches];
   const work = async (_: unknown, worker: number): Promise<void> => {
     for (let batch = waiting.shift(); batch !== undefined; batch = waiting.shift()) {
-      while (batch.length > 0) batch = await runProcess(batch, `${worker}/${pool.jobs}`, pool, report);
+      while (batch.length > 0) {
+        const count = countInTime(batch, pool.deadlineMs);
+        const [first, ...rest]: readonly File[] = batch;
+        if (count === 0 && first !== undefined) {
+          report(first, outOfTime);
+          batch = rest;
+          continue;
+        }
+        const unreached: readonly File[] = await runProcess(
+          batch.slice(0, count),
+          `${worker}/${pool.jobs}`,
+          pool,
+          report,
+        );
+        batch = [...unreached, ...batch.slice(count)];
+      }
     }
   };
   await Promise.all(Array.from({ length: pool.jobs }, work));
+}
+
+/** How many of the first files would end before the deadline on a slow machine. */
+function countInTime(files: readonly TestProgram[], deadlineMs: number): number {
+  let endMs = performance.now();
+  for (const [at, { seconds }] of files.entries()) {
+    endMs += slowFactor * seconds * 1_000;
+    if (endMs > deadlineMs) return at;
+  }
+  return files.length;
 }
 
 /** Returns the files that it did not reach. */
