@@ -195,6 +195,18 @@ t.test('losses: detects a missing message, a changed text and a stale read', asy
   t.same(kinds(checkLosses(nothing)), ['lost'], 'an empty scan misses all messages');
 });
 
+t.test('retention: a reader may miss a message only after it has expired', async (t) => {
+  const sent = [1, 2, 3, 4].flatMap((n) => [invoke('a', n), ack('a', n, n)]);
+  const expired = (below: number): HistoryEvent => ({ kind: 'expired', conversation, below, atMs });
+  const [first, last] = [read('live', 1, 'a-1'), read('live', 4, 'a-4')];
+  const judged = (...events: HistoryEvent[]) => judge([...sent, first, ...events, complete('live')]).lost;
+  t.equal(judged(expired(4), last), 0);
+  t.equal(judged(expired(5)), 0);
+  t.ok(judged(expired(3), last) > 0, 'one message was left');
+  t.ok(judged(expired(4)) > 0, 'the last one was left');
+  t.ok(judged(last, expired(4)) > 0, 'skipped before they expired');
+});
+
 t.test('verdict: violations are counted by kind, and each is explained', async (t) => {
   const verdict = judge([
     ...planted(read('live', 3, 'ann-2')),

@@ -4,7 +4,7 @@ import { unreachable } from '../../src/base/assert.ts';
  * Everything that clients saw, in the order in which one observer saw it. The checkers use the position in this list as their only clock:
  * an acknowledgement before an invocation was received before that request began. `atMs` is for messages and outages.
  */
-export type HistoryEvent = Invoke | Acknowledge | Unknown | Rejected | Read | Begin | Complete;
+export type HistoryEvent = Invoke | Acknowledge | Unknown | Rejected | Read | Begin | Complete | Expired;
 
 /** A client begins a send. (client, n) identifies it; a retry with the same n is not a new invocation. */
 export interface Invoke {
@@ -66,6 +66,14 @@ export interface Complete {
   readonly kind: 'complete';
   readonly reader: string;
   readonly conversation: string;
+  readonly atMs: number;
+}
+
+/** Retention has removed the messages below a sequence. From now on, readers may miss them. */
+export interface Expired {
+  readonly kind: 'expired';
+  readonly conversation: string;
+  readonly below: number;
   readonly atMs: number;
 }
 
@@ -156,6 +164,7 @@ export function sendsOf(history: History): ReadonlyMap<string, Send> {
       case 'read':
       case 'begin':
       case 'complete':
+      case 'expired':
         break;
       default:
         unreachable(event);

@@ -12,8 +12,11 @@ export function checkLosses(history: History): Violation[] {
   const texts = sendsOf(history);
   const acknowledged = new Map<string, Acknowledge[]>();
   const begun = new Map<string, number>();
+  const firsts = new Map<string, number>();
   for (const event of history) {
-    if (event.kind === 'ack') {
+    if (event.kind === 'expired') {
+      firsts.set(event.conversation, event.below);
+    } else if (event.kind === 'ack') {
       const list = acknowledged.get(event.conversation) ?? [];
       list.push(event);
       acknowledged.set(event.conversation, list);
@@ -23,7 +26,7 @@ export function checkLosses(history: History): Violation[] {
       const scanned = begun.get(progressKey(event));
       const due = (acknowledged.get(event.conversation) ?? []).slice(0, scanned);
       const track = tracks.get(progressKey(event)) ?? noTrack;
-      const from = scanned === undefined ? 1 : track.first;
+      const from = Math.max(firsts.get(event.conversation) ?? 1, scanned === undefined ? 1 : track.first);
       for (const ack of due) {
         if (ack.sequence < from) continue;
         const text = texts.get(requestKey(ack.client, ack.n))?.text;

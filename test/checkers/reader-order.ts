@@ -7,7 +7,9 @@ import type { History, Violation } from './history.ts';
 export function checkReaderOrder(history: History): Violation[] {
   const tracks = new Map<string, ReaderProgress>();
   const violations: Violation[] = [];
+  const firsts = new Map<string, number>();
   for (const event of history) {
+    if (event.kind === 'expired') firsts.set(event.conversation, event.below);
     if (event.kind !== 'read') continue;
     const { reader, conversation, sequence } = event;
     const key = `${reader}\n${conversation}`;
@@ -17,6 +19,8 @@ export function checkReaderOrder(history: History): Violation[] {
       tracks.set(key, { name, lowest: sequence, highest: sequence, seen: new Set([sequence]) });
       continue;
     }
+    const first = Math.min(sequence, firsts.get(conversation) ?? 1);
+    for (let expired = track.highest + 1; expired < first; expired++) track.seen.add(expired);
     const violation = advance(track, sequence);
     if (violation !== null) violations.push(violation);
   }

@@ -53,8 +53,8 @@ export class Actor {
   #edits = 0;
   /** Acknowledged messages. */
   readonly #acknowledged: SentValue[] = [];
-  /** Files in received messages, by id. */
-  readonly #files = new Map<number, FileEntry>();
+  /** Received messages with files, by the id of the file. */
+  readonly #files = new Map<number, MessageEntry & { readonly file: FileEntry }>();
   /** In the order of sending. */
   readonly #outbox = new Set<PendingMessage>();
   /** Uploads in progress. */
@@ -118,7 +118,7 @@ export class Actor {
     const record = (): void => {
       records.read(reader, message);
       records.followers.message(reader, message);
-      if (message.file !== undefined) this.#files.set(message.file.id, message.file);
+      if (message.file !== undefined) this.#files.set(message.file.id, { ...message, file: message.file });
     };
     if (!isSlow || message.index % 3 !== 0) return record();
     return new Promise((resolve) => {
@@ -270,7 +270,8 @@ export class Actor {
 
   /** Fetches every received file. Returns the names of those that failed or differ from what was sent. */
   async findBadFiles(): Promise<readonly string[]> {
-    const missed = [...this.#files.values()].map(async (file) => {
+    const kept = [...this.#files.values()].filter((message) => !this.#options.records.isExpired(message));
+    const missed = kept.map(async ({ file }) => {
       const pieces: Uint8Array[] = [];
       const outcome = await this.#client.fetchFile(file, async (piece) => void pieces.push(piece));
       if (outcome.kind === 'rejection') return `${file.name} (${outcome.code})`;

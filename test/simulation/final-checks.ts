@@ -55,7 +55,7 @@ export async function checkRun(run: FinishedRun): Promise<readonly Violation[]> 
     ...checkLostSessions(run),
     ...checkElections(run),
     ...(await checkFiles(run)),
-    ...(await checkPages(run.world, run.pages)),
+    ...(await checkPages(run.world, run.pages, run.plan.retentionMs !== undefined)),
     ...(await checkStates(run)),
     ...checkPurges(run),
   ];

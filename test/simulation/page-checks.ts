@@ -16,10 +16,16 @@ const CATCH_UP_MS = 25_000;
 
 type Comparison = readonly [what: string, shown: readonly unknown[], stored: readonly unknown[]];
 
-export async function checkPages(world: World, pages: readonly PageUser[]): Promise<readonly Violation[]> {
+export async function checkPages(
+  world: World,
+  pages: readonly PageUser[],
+  hasRetention: boolean,
+): Promise<readonly Violation[]> {
   if (pages.length === 0) return [];
   // A page that was offline makes its changes late, and the others catch up only then.
   await world.run(world.nowMs + CATCH_UP_MS, () => pages.every(({ app }) => app.client.pending === 0));
+  // Pages look for expired messages only once an hour.
+  if (hasRetention) for (const { app, isLoggedIn } of pages) if (isLoggedIn) void app.chat.reader.list();
   await world.run(world.nowMs + CATCH_UP_MS, () => false);
   const texts: string[] = [];
   let open = pages.length;
@@ -56,14 +62,20 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
   const { state } = app.store;
   const known = [...state.conversations.values()].filter(isStored);
   const { conversations } = await answerTo(client.conversations());
+  const formerThreads = await withFormerReplies(app, known);
+  const listed = (id: string, each: Conversation | ConversationEntry) => [
+    id,
+    ...formInList(formerThreads.has(id) ? { ...each, unread: 0 } : each),
+  ];
   yield [
     'the list',
-    known.map((each) => [each.id, ...listed(each)]).sort(),
-    conversations.map((each) => [each.conversation, ...listed(each)]).sort(),
+    known.map((each) => listed(each.id, each)).sort(),
+    conversations.map((each) => listed(each.conversation, each)).sort(),
   ];
   const progressIn = (list: readonly (Conversation | ConversationEntry)[]) =>
     list
       .filter(({ kind, name }) => kind === 'direct' && name !== deletedAccountName)
+      .filter((each) => !formerThreads.has('id' in each ? each.id : each.conversation))
       .map(({ name, others }) => [name, others?.read ?? 0])
       .sort();
   yield ['the progress of direct conversations', progressIn(known), progressIn(conversations)];
@@ -73,7 +85,8 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
   yield ['the outbox', visible.filter((entry) => entry.state.kind !== 'refused'), []];
   for (const conversation of known) yield* compareMessages(page, conversation);
   const written = own.reduce((sum, each) => sum + each.directMessages - countRefused(each.app), 0);
-  yield ['the count of its direct messages', [await countDirect(app, known)], [written]];
+  if (known.every(({ firstSequence }) => firstSequence === 1))
+    yield ['the count of its direct messages', [await countDirect(app, known)], [written]];
   const { threads } = await answerTo(client.ask({ op: 'threads', limit: maxListed }));
   // Beyond the limit, the page may also keep a thread that was opened.
   const [shown = [], stored = []] = [state.followedThreads.slice(0, maxListed), threads].map((list) =>
@@ -84,7 +97,23 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
   if (open !== null && isStored(open)) yield* compareOpen(app, open);
 }
 
-function listed({
+/**
+ * Ids of the conversations with replies that have outlived their root. Whether those count as read depends on whether the page got them
+ * before the root expired.
+ */
+async function withFormerReplies(
+  { client }: App,
+  known: readonly Conversation[],
+): Promise<ReadonlySet<string>> {
+  const ids = new Set<string>();
+  for (const { id, firstSequence } of known.filter((each) => each.firstSequence > 1)) {
+    const { messages } = await answerTo(client.history(id, { limit: 10_000 }));
+    if (messages.some(({ replyTo = firstSequence }) => replyTo < firstSequence)) ids.add(id);
+  }
+  return ids;
+}
+
+function formInList({
   name,
   lastSequence,
   unread,
@@ -151,13 +180,16 @@ async function* compareMessages(
 ): AsyncGenerator<Comparison> {
   const { messages } = await answerTo(client.history(id, { limit: 10_000 }));
   const isOpen = id === store.state.openId;
-  const from = (window.messages[0]?.sequence ?? 1) - 1;
+  const first = messages[0]?.sequence ?? 1;
+  const from = Math.max(0, (window.messages[0]?.sequence ?? first) - first);
   const isWhole = isOpen || (window.messages.length > 0 && !window.hasNewer);
   const stored = messages.slice(from, isWhole ? undefined : from + window.messages.length);
   yield [id, window.messages.map(formOf), stored.map(formOf)];
-  const mentions = ({ thread, text }: MessageEntry): boolean => thread === undefined && text.endsWith('@all');
+  const mentions = ({ replyTo, text }: MessageEntry): boolean =>
+    replyTo === undefined && text.endsWith('@all');
   // The page may keep the mark of a mention that was edited or deleted.
-  if (messages.slice(read).some(mentions)) yield [`the mark for mentions in ${id}`, [isMentioned], [true]];
+  if (messages.filter(({ sequence }) => sequence > read).some(mentions))
+    yield [`the mark for mentions in ${id}`, [isMentioned], [true]];
   const own = messages
     .filter(({ text }) => text.includes(device))
     .map(({ text }) => Number.parseInt(text, 10));
@@ -166,7 +198,7 @@ async function* compareMessages(
 
 async function* compareOpen(
   { client, store }: App,
-  { id: conversation, kind, name }: Conversation,
+  { id: conversation, kind, name, firstSequence }: Conversation,
 ): AsyncGenerator<Comparison> {
   const { details, thread } = store.state;
   const textsOf = (messages: readonly MessageEntry[]) =>
@@ -181,8 +213,8 @@ async function* compareOpen(
     yield ['the list of members', details.members.map(roleOf), loaded.map(roleOf)];
     yield ['the number of members', [details.memberCount], [members.length]];
   }
-  // The page reports a thread that it could not load.
-  if (thread === null || thread.state === 'failed') return;
+  // The page reports a thread that it could not load, or that has expired.
+  if (thread === null || thread.state === 'failed' || thread.root < firstSequence) return;
   const { messages } = await answerTo(client.ask({ op: 'thread', conversation, sequence: thread.root }));
   yield ['the open thread', textsOf(thread.messages), textsOf(messages)];
 }

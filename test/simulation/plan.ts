@@ -63,6 +63,8 @@ export interface Plan {
   readonly bystanders?: number;
   /** Logged-in sessions that the cluster keeps. Default: the program's limit. */
   readonly maxSessions?: number;
+  /** Time for which messages are kept. Default: forever. */
+  readonly retentionMs?: number;
   readonly faults: readonly PlannedFault[];
   readonly actions: readonly PlannedAction[];
 }
@@ -119,12 +121,23 @@ export function makePlan({ seed, seconds, profile, nodes }: PlanOptions): Plan {
   };
   const [faults, actions] = [planFaults(chosen, random), planActions(chosen, random)];
   const habits = { keepsOutbox: random.below(2) === 0, slowUsers: random.below(2) === 0 };
-  // With small appends, a follower cannot keep up with the bots.
-  const smallAppends = random.below(4) === 0 && profiles[profile].hasBots !== true;
+  const { hasBots = false, hasRetention = false } = profiles[profile];
+  // With small appends, a follower cannot keep up with the bots or with retention.
+  const smallAppends = random.below(4) === 0 && !hasBots && !hasRetention;
   const requestsBarriers = random.below(2) === 0;
   const bystanders =
     profiles[profile].isCrowded === true ? (crowdSizes[random.below(crowdSizes.length)] ?? 0) : 0;
-  const plan = { ...chosen, faults, actions, ...habits, smallAppends, requestsBarriers, bystanders };
+  const retention = hasRetention ? { retentionMs: 100 * 2 ** random.below(9) } : {};
+  const plan = {
+    ...chosen,
+    faults,
+    actions,
+    ...habits,
+    smallAppends,
+    requestsBarriers,
+    bystanders,
+    ...retention,
+  };
   if (profiles[profile].hasFewSessions === true) return { ...plan, maxSessions: users + random.below(3) };
   return profiles[profile].hasPages === true ? withPages(plan, random) : plan;
 }

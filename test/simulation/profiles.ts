@@ -23,6 +23,7 @@ export const profileNames = [
   'pages',
   'devices',
   'purges',
+  'retention',
   'proxy',
   'mixed',
   'everything',
@@ -54,6 +55,8 @@ export interface Profile {
   readonly hasSecondDevice?: true;
   /** Bots write to those people and delete their accounts, which takes several entries. */
   readonly hasBots?: true;
+  /** Messages are kept for seconds. */
+  readonly hasRetention?: true;
   /** Clients reach the nodes only through a proxy. */
   readonly hasProxy?: true;
   /** The log is compacted every few entries. */
@@ -187,6 +190,17 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
   pages: { faults: all, pick: 0.5, everyMs: 3_500, hasPages: true },
   devices: { faults: all, pick: 0.5, everyMs: 3_500, hasPages: true, hasSecondDevice: true },
   purges: { faults: all, pick: 0.7, everyMs: 2_000, hasPages: true, hasBots: true, hasShortLog: true },
+  retention: {
+    faults: { ...all, rot: 3, 'client-anew': 2 },
+    pick: 0.5,
+    everyMs: 3_500,
+    amends: true,
+    marksRead: true,
+    sendsFiles: true,
+    hasPages: true,
+    hasShortLog: true,
+    hasRetention: true,
+  },
   proxy: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true, hasProxy: true },
   /** Combines what other profiles keep apart: damage, changes of members and torn writes while snapshots are sent and messages are edited. */
   mixed: {

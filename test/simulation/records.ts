@@ -35,6 +35,8 @@ export class Records {
   #amendments = 0;
   readonly #world: World;
   readonly #highest = new Map<string, number>();
+  /** First message that retention has left, by conversation. */
+  readonly #firsts = new Map<string, number>();
   /** Conversation ids, by the two names or the group. */
   readonly #conversations = new Map<string, string>();
   /** Logical time of calls and returns, for the linearizability checker. */
@@ -78,6 +80,8 @@ export class Records {
   read(reader: string, message: MessageEntry, since: number | null = null): void {
     const { conversation, sequence, index, revision = 0, deleted } = message;
     this.onEvent?.(`${reader} is shown ${conversation}/${sequence}: "${message.text}"`);
+    // A message that expires while it is read arrives as deleted.
+    if (deleted === true && revision === 0 && this.isExpired(message)) return;
     // An amended message is compared by its original text.
     const sent = this.#sent.get(messageKey(conversation, sequence));
     const shown = message.file?.name ?? message.text;
@@ -122,10 +126,25 @@ export class Records {
     return (reply) => {
       const outcomeText = reply.kind === 'rejection' ? reply.code : reply.kind;
       this.onEvent?.(`${client} gets the answer for ${messageId} as ${what}: ${outcomeText}`);
-      if (reply.kind === 'rejection') this.amendments.push({ kind: 'refused', id, code: reply.code });
+      if (reply.kind === 'rejection' && !this.isExpired({ conversation, sequence }))
+        this.amendments.push({ kind: 'refused', id, code: reply.code });
       if (reply.kind === 'receipt' && 'revision' in reply.value)
         this.amendments.push({ kind: 'told', id, revision: reply.value.revision });
     };
+  }
+
+  expired(conversation: string, below: number): void {
+    this.onEvent?.(`retention removes the messages below ${conversation}/${below}`);
+    this.#firsts.set(conversation, below);
+    this.history.push({ kind: 'expired', conversation, below, atMs: this.#world.nowMs });
+  }
+
+  firstOf(conversation: string): number {
+    return this.#firsts.get(conversation) ?? 1;
+  }
+
+  isExpired({ conversation, sequence }: Pick<MessageEntry, 'conversation' | 'sequence'>): boolean {
+    return sequence < this.firstOf(conversation);
   }
 
   highestRead(reader: string, conversation: string): number {

@@ -93,6 +93,8 @@ export class Run {
       segmentBytes: plan.segmentBytes,
       bounds,
       bystanders: plan.bystanders ?? 0,
+      // The final checks need states that no longer change.
+      retentionMs: () => (world.nowMs < plan.endMs ? (plan.retentionMs ?? null) : null),
       peers: this.#peers,
       clients,
       watch: this.watch,
@@ -145,6 +147,7 @@ export class Run {
       restartClient,
     });
     this.watch.onElection = (node) => this.injector.onElection(node);
+    this.watch.onExpired = (conversation, below) => records.expired(conversation, below);
     this.watch.onWrite = (node, write) => this.injector.onWrite(node, write);
     if (plan.requestsBarriers === true) this.watch.onApplied = (index) => this.#requestBarriers(index);
     trace?.attach({
@@ -346,8 +349,10 @@ export class Run {
     for (const user of this.#users) {
       for (const conversation of this.conversations) {
         if (!this.isMember(user, conversation)) continue;
-        const messages = this.watch.state.streams.get(conversation)?.length ?? 0;
+        const expired = this.records.firstOf(conversation) - 1;
+        const messages = expired + (this.watch.state.streams.get(conversation)?.length ?? 0);
         const read = Math.max(
+          expired,
           ...user.readers.map((reader) => this.records.highestRead(reader, conversation)),
         );
         if (read < messages)

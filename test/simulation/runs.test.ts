@@ -39,6 +39,12 @@ t.test('simulation: lagging followers get entries from the spool', async (t) => 
   t.ok(reads > 0);
 });
 
+t.test('simulation: messages expire in the profile retention', async (t) => {
+  const report = await simulateSeed({ ...plain, seed: 9, seconds: 10, profile: 'retention' });
+  t.same(report.findings, []);
+  t.ok((report.happened.get('conversations trimmed') ?? 0) > 0);
+});
+
 t.test('simulation: a single node keeps the same promises', async (t) => {
   const report = await simulateSeed({ ...plain, nodes: 1, seed: 1, seconds: 60, profile: 'stalls' });
   t.same(report.findings, []);

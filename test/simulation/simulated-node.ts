@@ -26,6 +26,7 @@ import { withVersions } from '../../src/replication/transport/versioned-transpor
 import type { StateStore } from '../../src/store/state-store.ts';
 import { addBystanders, CROWDED_TURN_MS, withBystanders } from './bystanders.ts';
 import type { ClientNetwork } from './client-network.ts';
+import { startFastRetention } from './fast-retention.ts';
 import { FileRoutes } from './file-routes.ts';
 import { Host } from './host.ts';
 import { levelsOn } from './level.ts';
@@ -43,6 +44,8 @@ export interface NodeEnvironment {
   readonly segmentBytes: number;
   readonly bounds: TableBounds;
   readonly bystanders: number;
+  /** Time for which messages are kept; null: forever. */
+  readonly retentionMs: () => number | null;
   readonly peers: PeerNetwork;
   readonly clients: ClientNetwork;
   readonly watch: Watch;
@@ -161,6 +164,17 @@ export class SimulatedNode {
     await handle.start();
     files.start();
     edge.start();
+    const { retentionMs } = this.#environment;
+    if (retentionMs() !== null) {
+      startFastRetention({
+        clock,
+        view: chat,
+        clusterClock: { nowMs: () => Math.max(engine.clusterMs(), chat.clusterMs) },
+        leads: () => retentionMs() !== null && this.#stopping === null && engine.status().role === 'leader',
+        defaultMs: retentionMs(),
+        proposeOwn: edge.service.proposeOwn,
+      });
+    }
     const { httpPort } = nodeConfig(config, this.node);
     const door = new FileRoutes({
       uploads: edge.uploads,

@@ -25,6 +25,7 @@ export const smallBounds: Readonly<Record<string, Readonly<Record<string, Range>
   'src/base/slices.ts': { sliceItems: few },
   'src/chat/accounts/accounts.ts': { decodedAccounts: few },
   'src/chat/codecs/bytes.ts': { slabBytes: fewEntriesBytes },
+  'src/chat/commands/messages/retain.ts': { deletionsPerEntry: few },
   'src/chat/conversations/direct-conversations.ts': { 'defaultDirectBounds.openDirects': [1, 2] },
   'src/chat/conversations/files.ts': { keptAdditions: few },
   'src/chat/rows/answers-codec.ts': { pieceBytes: few },

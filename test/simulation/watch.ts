@@ -57,6 +57,7 @@ export class Watch {
   onWrite: (node: number, write: RareWrite) => void = () => undefined;
   /** Called when the first node applies an entry. */
   onApplied: (index: number) => void = () => undefined;
+  onExpired: (conversation: string, below: number) => void = () => undefined;
 
   constructor(world: World, events: Tally, bounds: TableBounds) {
     this.#world = world;
@@ -286,6 +287,11 @@ export class Watch {
     this.report(this.#times.onApply(entry.index, entry.time, this.#world.nowMs));
     const applied = this.#reference.apply(entry);
     this.state.record(entry.index, answerHash(entry, applied), this.#reference.takeChanges());
+    for (const event of applied.events) {
+      if (event.kind !== 'trimmed') continue;
+      this.#events.add('conversations trimmed');
+      this.onExpired(event.conversation, event.below);
+    }
     this.#world.note(entry.index);
     this.onApplied(entry.index);
   }
