@@ -63,6 +63,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
   const emptyCpuMs = await cpuOf([pid]);
   const crowd = new Crowd();
   try {
+    console.error(`connecting ${count} people`);
     await crowd.connect(cluster, id, people.slice(0, count), plan.browsers);
     const connectCpuMsPerClient = Math.round((10 * ((await cpuOf([pid])) - emptyCpuMs)) / count) / 10;
     // A crowd takes this long to open its standby connections.
@@ -70,6 +71,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     const idleKibPerClient = Math.round((1_024 * ((await memoryOf([pid])) - emptyMib)) / count);
     const { node: idleNodeCpuPercent } = await cpuPercentOver(settleMs, [pid], crowd.pids);
     await crowd.ask({ kind: 'collect-garbage' });
+    console.error('measuring the chat');
     await crowd.ask({ kind: 'write', bytes: plan.bytes, rampMs: count });
     await delay(count + settleMs);
     await warmUp(crowd, plan.warmUpMs);
@@ -97,6 +99,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
       standbysBeforeKill: standbysOf(await crowd.ask({ kind: 'report' })),
       electionsBeforeKill,
     };
+    console.error(`measuring the return after ${plan.signal}`);
     // The crowd stays on its node, also if that no longer leads.
     const failover = await measureFailover(cluster, crowd, id, leader.term, plan).catch(
       async (cause: Error) => {

@@ -37,6 +37,7 @@ export async function measureGrowth(
 ) {
   const accounts = Math.min(maxAccounts, Math.ceil(messages / messagesPerAccount));
   const sessions = Math.min(accounts, wantedSessions ?? Math.ceil(accounts / accountsPerSession));
+  console.error('writing the history');
   const people = await populate(grown, {
     accounts,
     sessions,
@@ -50,6 +51,7 @@ export async function measureGrowth(
   // At the limit of sessions, those of the load replace the oldest.
   const person = people.at(-1);
   assert(person !== undefined, 'somebody is logged in');
+  console.error('waiting for compactions, then restarting a node');
   // Years of history were written in minutes, and the store is still compacting them.
   const settleSeconds = await settle(grown);
   const id = 1;
@@ -60,6 +62,7 @@ export async function measureGrowth(
   // The restarted node checks its files again.
   await settle(grown);
   const [full, fresh] = await measureCosts([grown, empty], load, plan, rounds);
+  console.error('measuring an export, lists and a backup');
   return {
     messages,
     files,
