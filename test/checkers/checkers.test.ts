@@ -205,6 +205,14 @@ t.test('retention: a reader may miss a message only after it has expired', async
   t.ok(judged(expired(3), last) > 0, 'one message was left');
   t.ok(judged(expired(4)) > 0, 'the last one was left');
   t.ok(judged(last, expired(4)) > 0, 'skipped before they expired');
+  const lost = (...events: HistoryEvent[]) => checkLosses([...sent, ...events, complete('live')]).length;
+  t.equal(lost(expired(4), last), 0);
+  t.equal(lost(last, expired(4)), 3, 'began after messages that had not expired yet');
+  t.equal(
+    lost(read('live', 1, 'other'), expired(5)),
+    1,
+    'a wrong text counts also if the message expires later',
+  );
 });
 
 t.test('verdict: violations are counted by kind, and each is explained', async (t) => {

@@ -12,10 +12,15 @@ export function checkLosses(history: History): Violation[] {
   const texts = sendsOf(history);
   const acknowledged = new Map<string, Acknowledge[]>();
   const begun = new Map<string, number>();
+  /** First message that retention has left: by conversation, and for each reader when it got its first message. */
   const firsts = new Map<string, number>();
+  const firstsAtStart = new Map<string, number>();
   for (const event of history) {
     if (event.kind === 'expired') {
       firsts.set(event.conversation, event.below);
+    } else if (event.kind === 'read') {
+      const key = progressKey(event);
+      if (!firstsAtStart.has(key)) firstsAtStart.set(key, firsts.get(event.conversation) ?? 1);
     } else if (event.kind === 'ack') {
       const list = acknowledged.get(event.conversation) ?? [];
       list.push(event);
@@ -26,11 +31,15 @@ export function checkLosses(history: History): Violation[] {
       const scanned = begun.get(progressKey(event));
       const due = (acknowledged.get(event.conversation) ?? []).slice(0, scanned);
       const track = tracks.get(progressKey(event)) ?? noTrack;
-      const from = Math.max(firsts.get(event.conversation) ?? 1, scanned === undefined ? 1 : track.first);
+      const from = scanned === undefined ? 1 : track.first;
+      const expiredBelow = (sequence: number): number =>
+        (sequence < track.first ? firstsAtStart.get(progressKey(event)) : firsts.get(event.conversation)) ??
+        1;
       for (const ack of due) {
         if (ack.sequence < from) continue;
         const text = texts.get(requestKey(ack.client, ack.n))?.text;
         const read = track.reads.get(ack.sequence);
+        if (read === undefined && ack.sequence < expiredBelow(ack.sequence)) continue;
         if (read !== undefined && (text === undefined || read.payload === text)) continue;
         violations.push(
           loss(event.reader, ack, read, scanned !== undefined && known.has(describeMessage(ack))),

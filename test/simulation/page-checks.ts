@@ -62,10 +62,10 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
   const { state } = app.store;
   const known = [...state.conversations.values()].filter(isStored);
   const { conversations } = await answerTo(client.conversations());
-  const formerThreads = await withFormerReplies(app, known);
+  const withOrphans = await findOrphanedReplies(app, known);
   const listed = (id: string, each: Conversation | ConversationEntry) => [
     id,
-    ...formInList(formerThreads.has(id) ? { ...each, unread: 0 } : each),
+    ...formInList(withOrphans.has(id) ? { ...each, unread: 0 } : each),
   ];
   yield [
     'the list',
@@ -75,7 +75,7 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
   const progressIn = (list: readonly (Conversation | ConversationEntry)[]) =>
     list
       .filter(({ kind, name }) => kind === 'direct' && name !== deletedAccountName)
-      .filter((each) => !formerThreads.has('id' in each ? each.id : each.conversation))
+      .filter((each) => !withOrphans.has('id' in each ? each.id : each.conversation))
       .map(({ name, others }) => [name, others?.read ?? 0])
       .sort();
   yield ['the progress of direct conversations', progressIn(known), progressIn(conversations)];
@@ -85,6 +85,7 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
   yield ['the outbox', visible.filter((entry) => entry.state.kind !== 'refused'), []];
   for (const conversation of known) yield* compareMessages(page, conversation);
   const written = own.reduce((sum, each) => sum + each.directMessages - countRefused(each.app), 0);
+  // Expired messages can no longer be counted.
   if (known.every(({ firstSequence }) => firstSequence === 1))
     yield ['the count of its direct messages', [await countDirect(app, known)], [written]];
   const { threads } = await answerTo(client.ask({ op: 'threads', limit: maxListed }));
@@ -101,7 +102,7 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
  * Ids of the conversations with replies that have outlived their root. Whether those count as read depends on whether the page got them
  * before the root expired.
  */
-async function withFormerReplies(
+async function findOrphanedReplies(
   { client }: App,
   known: readonly Conversation[],
 ): Promise<ReadonlySet<string>> {

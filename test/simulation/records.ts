@@ -126,7 +126,8 @@ export class Records {
     return (reply) => {
       const outcomeText = reply.kind === 'rejection' ? reply.code : reply.kind;
       this.onEvent?.(`${client} gets the answer for ${messageId} as ${what}: ${outcomeText}`);
-      if (reply.kind === 'rejection' && !this.isExpired({ conversation, sequence }))
+      const isGone = outcomeText === 'UNKNOWN_MESSAGE' && this.isExpired({ conversation, sequence });
+      if (reply.kind === 'rejection' && !isGone)
         this.amendments.push({ kind: 'refused', id, code: reply.code });
       if (reply.kind === 'receipt' && 'revision' in reply.value)
         this.amendments.push({ kind: 'told', id, revision: reply.value.revision });
