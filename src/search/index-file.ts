@@ -16,7 +16,7 @@ const unbounded = Number.MAX_SAFE_INTEGER;
 
 /**
  * Messages have no index by conversation: each transaction would rewrite a page of it for each conversation. `#trim` finds them by their
- * scopes instead.
+ * scopes instead. The empty table `unread` marks a file whose progress nobody has read yet.
  */
 const schema = `
   create table conversation(number integer primary key, id text not null unique,
@@ -24,10 +24,14 @@ const schema = `
   create table message(id integer primary key, conversation integer not null, sequence integer not null,
     sent integer not null);
   create table day(start integer primary key, first_id integer not null, last_id integer not null);
+  create table unread(unused integer);
   pragma user_version = ${format};
 `;
 
-/** The index in one SQLite file, with synchronous calls. It holds no texts. A damaged file is replaced by an empty one. */
+/**
+ * The index in one SQLite file, with synchronous calls. It holds no texts. A damaged or missing file is replaced by an empty one, which refuses
+ * writes and searches until its progress is read: the caller may still rely on that of the old file.
+ */
 export class IndexFile {
   readonly #path: string;
   #database: SqliteFile;
@@ -45,6 +49,7 @@ export class IndexFile {
   /** Of the conversations whose ids follow `after`, in their order. */
   readProgress(after = '', limit = unbounded): readonly (readonly [string, IndexProgress])[] {
     return this.#replaceIfDamaged(() => {
+      if (after === '') this.#database.exec('drop table if exists unread');
       const rows = this.#database.all(
         'select number, id, first, sequence, revision from conversation where id > ? order by id limit ?',
         [after, limit],
@@ -59,6 +64,7 @@ export class IndexFile {
 
   write({ documents, progressById, gone, removed }: IndexBatch): void {
     this.#replaceIfDamaged(() => {
+      this.#refuseIfUnread();
       const database = this.#database;
       database.exec('begin immediate');
       try {
@@ -79,6 +85,7 @@ export class IndexFile {
   find(question: IndexQuestion): readonly Hit[] {
     const { before, period } = question;
     return this.#replaceIfDamaged(() => {
+      this.#refuseIfUnread();
       const [first, end] = period === undefined ? [0, unbounded] : this.#idsIn(period);
       return find(this.#database, question, [first, Math.min(end, before ?? end)]);
     });
@@ -86,6 +93,11 @@ export class IndexFile {
 
   close(): void {
     this.#database.close();
+  }
+
+  #refuseIfUnread(): void {
+    if (this.#database.get(`select 1 from sqlite_schema where name = 'unread'`) !== undefined)
+      throw new Error('the index is new, and its progress was not read yet');
   }
 
   #insert(documents: IndexBatch['documents']): void {
@@ -162,7 +174,7 @@ export class IndexFile {
     }
   }
 
-  /** Replaces a damaged file, and still throws, so that the caller asks for the progress again. */
+  /** Replaces a damaged file, and still throws. */
   #replaceIfDamaged<T>(action: () => T): T {
     try {
       return action();

@@ -122,7 +122,7 @@ export class Indexer {
     if (isFirst || this.#behind.size > 0 || this.#gone.size > 0) this.#schedule(this.#pauseMs());
   }
 
-  /** The state was replaced without events. */
+  /** The state was replaced without events, or the index may have been. */
   reset(): void {
     if (this.#progressById !== null || this.#awaitsFirstMessage) this.#schedule(longPauseMs);
     this.#progressById = null;

@@ -67,7 +67,10 @@ export interface ProgressById extends Iterable<readonly [ConversationId, IndexPr
   delete(id: ConversationId): void;
 }
 
-/** Port: the index on disk. All methods reject with `CodedError` UNAVAILABLE if it cannot be used now. */
+/**
+ * Port: the index on disk. All methods reject with `CodedError` UNAVAILABLE if it cannot be used now. It can be replaced by an empty one at any
+ * time; `write` and `find` then reject until `readProgress` is called.
+ */
 export interface SearchIndex {
   /** The caller may change the result. */
   readProgress(): Promise<ProgressById>;

@@ -90,6 +90,10 @@ export class Search {
     this.#running++;
     try {
       return await this.#find(question);
+    } catch (error) {
+      // The index may have been replaced by an empty one.
+      this.#indexer.reset();
+      throw error;
     } finally {
       this.#running--;
     }

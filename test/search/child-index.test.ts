@@ -17,6 +17,7 @@ t.test(
   'search process: starts with the first request and keeps written data when it is killed',
   async (t) => {
     t.equal(index.pid, null);
+    await index.readProgress();
     const documents = [document(1, 'kept', ['g1'])];
     await index.write({
       documents,
@@ -80,10 +81,10 @@ t.test('search process: refuses while it cannot be started, and works afterwards
   const clock = { ...systemClock, monotonicMs: () => nowMs };
   const own = new ChildIndex(temporaryPath(t), clock, silentLogger);
   t.teardown(() => own.stop());
-  const find = () => own.find(question('word', ['g1']));
+  const read = () => own.readProgress();
   for (const program of brokenPrograms) {
-    await t.rejects(withExecPath(program, find), { code: 'UNAVAILABLE' });
+    await t.rejects(withExecPath(program, read), { code: 'UNAVAILABLE' });
     nowMs += 2_000;
   }
-  t.strictSame(await find(), []);
+  t.strictSame([...(await read())], []);
 });

@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import t from 'tap';
-import { IndexFile } from '../../src/search/index-file.ts';
-import { document, question, temporaryPath } from './support/index.ts';
+import type { IndexFile } from '../../src/search/index-file.ts';
+import { document, openIndex, question, temporaryPath } from './support/index.ts';
 
 const batchMessages = 200;
 const pageBytes = 4_096;
@@ -22,7 +22,7 @@ function write(index: IndexFile, sequence: number): void {
 
 /** The last message according to the progress, and the last one that is found. */
 function contentOf(path: string): string {
-  const index = new IndexFile(path);
+  const index = openIndex(path);
   try {
     return `${index.readProgress()[0]?.[1].sequence} ${index.find(question('common ', ['lobby']))[0]?.id}`;
   } catch (error) {
@@ -34,7 +34,7 @@ function contentOf(path: string): string {
 
 t.test('index: after a kill at any write, it has all of a transaction or nothing of it', async (t) => {
   const path = temporaryPath(t);
-  const index = new IndexFile(path);
+  const index = openIndex(path);
   write(index, batchMessages);
   const [older, logBytes] = [readFileSync(path), statSync(`${path}-wal`).size];
   write(index, 2 * batchMessages);
@@ -59,7 +59,7 @@ t.test('index: after a kill at any write, it has all of a transaction or nothing
 
 t.test('index: only its owner can read the file and its log', async (t) => {
   const path = temporaryPath(t);
-  const index = new IndexFile(path);
+  const index = openIndex(path);
   write(index, batchMessages);
   for (const file of [path, `${path}-wal`]) t.equal(statSync(file).mode & 0o777, 0o600);
   index.close();

@@ -5,12 +5,12 @@ import { seededRandom } from '../../src/base/prng.ts';
 import { SqliteFile } from '../../src/base/sqlite-file.ts';
 import { IndexFile } from '../../src/search/index-file.ts';
 import { scopesOf } from '../../src/search/scopes.ts';
-import { document, question, temporaryPath } from './support/index.ts';
+import { document, openIndex, question, temporaryPath } from './support/index.ts';
 
 const none = { documents: [], progressById: [], gone: [], removed: [] } as const;
 
 t.test('index: finds words, phrases, prefixes and exclusions, ignoring case and accents', async (t) => {
-  const index = new IndexFile(temporaryPath(t));
+  const index = openIndex(temporaryPath(t));
   const texts = [
     'The quick brown fox',
     'A brown, quick bear: Zürich',
@@ -38,7 +38,7 @@ t.test('index: finds words, phrases, prefixes and exclusions, ignoring case and 
 });
 
 t.test('index: matches symbols that belong to a word and ignores punctuation', async (t) => {
-  const index = new IndexFile(temporaryPath(t));
+  const index = openIndex(temporaryPath(t));
   const texts = [
     'please run rm -rf build',
     'git push --force now',
@@ -100,7 +100,7 @@ t.test('index: matches symbols that belong to a word and ignores punctuation', a
 });
 
 t.test('index: a result matches at least one of the scopes and all of the additional ones', async (t) => {
-  const index = new IndexFile(temporaryPath(t));
+  const index = openIndex(temporaryPath(t));
   index.write({
     ...none,
     documents: [
@@ -127,12 +127,12 @@ t.test(
   'index: stores its progress with the messages and does not find replaced or removed ones',
   async (t) => {
     const path = temporaryPath(t);
-    const first = new IndexFile(path);
+    const first = openIndex(path);
     const documents = [document(5, 'old text', ['g1']), document(6, 'word', ['g1'])];
     first.write({ ...none, documents, progressById: [['g:1', { first: 1, sequence: 6, revision: 0 }]] });
     first.write({ ...none, documents: [document(5, 'new text', ['g1'])] });
     first.close();
-    const index = new IndexFile(path);
+    const index = openIndex(path);
     const find = (typed: string): number => index.find(question(typed, ['g1'])).length;
     t.same(index.readProgress(), [['g:1', { first: 1, sequence: 6, revision: 0 }]]);
     t.equal(find('old'), 0, 'the previous text of an edited message is not found');
@@ -153,7 +153,7 @@ t.test('index: removing messages of a conversation leaves those of all others', 
   const conversations = ['d:1:2', 'd:1:1', 'd:1:12', 'd:2:12', 'g:1', 'g:12', 'lobby'];
   const everywhere = conversations.flatMap(scopesOf);
   for (const trimmed of conversations) {
-    const index = new IndexFile(temporaryPath(t));
+    const index = openIndex(temporaryPath(t));
     const documents = [1, 2, 3].flatMap((sequence) =>
       conversations.map((id, at) => ({
         ...document(10 * sequence + at, 'word', scopesOf(id), id),
@@ -182,7 +182,7 @@ t.test('index: removing messages of a conversation leaves those of all others', 
 });
 
 t.test('index: a failed transaction stores nothing', async (t) => {
-  const index = new IndexFile(temporaryPath(t));
+  const index = openIndex(temporaryPath(t));
   const broken = { ...document(2, 'word', ['g1']), sequence: null as unknown as number };
   t.throws(() =>
     index.write({
@@ -208,14 +208,14 @@ t.test('index: a failed transaction stores nothing', async (t) => {
 
 t.test('index: replaces a file of another version by an empty index', async (t) => {
   const path = temporaryPath(t);
-  const opened = new IndexFile(path);
+  const opened = openIndex(path);
   opened.write({ ...none, progressById: [['g:1', { first: 1, sequence: 6, revision: 0 }]] });
   opened.close();
   const database = new SqliteFile(path);
   const version = Number(database.get('pragma user_version')?.user_version);
   database.exec(`pragma user_version = ${version - 1}`);
   database.close();
-  const reopened = new IndexFile(path);
+  const reopened = openIndex(path);
   t.same(reopened.readProgress(), []);
   reopened.close();
 });
@@ -224,13 +224,13 @@ t.test('index: replaces a damaged file by an empty index', async (t) => {
   const path = temporaryPath(t);
   const documents = Array.from({ length: 500 }, (_, at) => document(at + 1, `word ${at}`, ['g1']));
   const fill = (): void => {
-    const index = new IndexFile(path);
+    const index = openIndex(path);
     index.write({ ...none, documents, progressById: [['g:1', { first: 1, sequence: 500, revision: 0 }]] });
     index.close();
   };
   fill();
   writeFileSync(path, 'this is no index at all '.repeat(1_000));
-  const opened = new IndexFile(path);
+  const opened = openIndex(path);
   t.same(opened.readProgress(), []);
   opened.close();
   fill();
@@ -247,10 +247,24 @@ t.test('index: replaces a damaged file by an empty index', async (t) => {
   damaged.close();
 });
 
+t.test('index: a new file refuses writes and searches until its progress is read', async (t) => {
+  const path = temporaryPath(t);
+  new IndexFile(path).close();
+  const index = new IndexFile(path);
+  const write = () => index.write({ ...none, documents: [document(1, 'word', ['g1'])] });
+  const find = () => index.find(question('word', ['g1']));
+  index.readProgress('g:1');
+  for (const action of [write, find]) t.throws(action, /is new/, 'also after a restart, or a later page');
+  index.readProgress();
+  write();
+  t.equal(find().length, 1);
+  index.close();
+});
+
 t.test(
   'index: a period includes its start only, also where times are not in the order of the log',
   async (t) => {
-    const index = new IndexFile(temporaryPath(t));
+    const index = openIndex(temporaryPath(t));
     const at = (day: number): number => Date.UTC(2026, 0, day);
     const documents = [20, 30, 10, 40, 20].map((day, id) => ({
       ...document(id + 1, `report ${id}`, ['lobby']),
@@ -273,7 +287,7 @@ t.test(
 t.test(
   'index: any period finds exactly its messages, in whichever order and batches they came',
   async (t) => {
-    const index = new IndexFile(temporaryPath(t));
+    const index = openIndex(temporaryPath(t));
     const random = seededRandom(1);
     const anyTime = (): number => Date.UTC(2026, 0, 1, 6 * random.below(40)) - random.below(2);
     const documents = Array.from({ length: 60 }, (_, at) => ({
@@ -299,7 +313,7 @@ t.test('index: its file shrinks when messages are removed, also after a restart'
   const path = temporaryPath(t);
   const documents = Array.from({ length: 10_000 }, (_, at) => document(at + 1, `word${at}`, ['g1']));
   const [full = 0, emptied = 0] = [{ documents }, { gone: ['g:1'] }].map((change) => {
-    const index = new IndexFile(path);
+    const index = openIndex(path);
     index.write({ ...none, ...change });
     index.close();
     return statSync(path).size;
@@ -310,24 +324,24 @@ t.test('index: its file shrinks when messages are removed, also after a restart'
 t.test('index: a file that another process still has open is kept', async (t) => {
   const path = temporaryPath(t);
   const progressById = [['g:1', { first: 1, sequence: 6, revision: 0 }]] as const;
-  const first = new IndexFile(path);
+  const first = openIndex(path);
   first.write({ ...none, progressById });
-  t.throws(() => new IndexFile(path), /is locked/);
+  t.throws(() => openIndex(path), /is locked/);
   first.close();
-  const second = new IndexFile(path);
+  const second = openIndex(path);
   t.same(second.readProgress(), progressById);
   second.close();
 });
 
 t.test('index: the SQLite of earlier versions shares the file', async (t) => {
   const path = temporaryPath(t);
-  const first = new IndexFile(path);
+  const first = openIndex(path);
   first.write({ ...none, documents: [document(1, 'word', ['g1']), document(2, 'word', ['g1'])] });
   first.close();
   const earlier = new earlierSqlite.Database(path);
   earlier.exec('pragma locking_mode = exclusive; delete from words_0 where rowid = 1');
   earlier.close();
-  const second = new IndexFile(path);
+  const second = openIndex(path);
   t.same(
     second.find(question('word', ['g1'])).map(({ id }) => id),
     [2],

@@ -285,6 +285,7 @@ t.test(
     const { value } = await ann.change({ op: 'create-group', group: 'brief' });
     const group = String(Object(value).conversation);
     await ann.change({ op: 'send', to: '#brief', text: 'shortlived' });
+    await index.readProgress();
     await index.write({
       documents: [],
       progressById: [
@@ -320,6 +321,7 @@ t.test('indexer: removes many conversations in transactions of limited size', as
   const clock = new VirtualClock();
   const foreign = { first: 1_000_000, sequence: 1_000_000, revision: 0 };
   const ids = [...Array.from({ length: 599 }, (_, at) => `d:0:${at}`), direct.id];
+  await index.readProgress();
   await index.write({ documents: [], progressById: ids.map((id) => [id, foreign]), gone: [], removed: [] });
   const indexer = makeIndexer(index, clock);
   await advanceUntil(clock, () => indexer.missing === 0);

@@ -1,11 +1,10 @@
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
 import { SqliteFile } from '../../src/base/sqlite-file.ts';
-import { IndexFile } from '../../src/search/index-file.ts';
 import { partitionOf } from '../../src/search/partitions.ts';
 import type { SearchDocument } from '../../src/search/ports.ts';
 import { scopesOf } from '../../src/search/scopes.ts';
-import { document, question, temporaryPath } from './support/index.ts';
+import { document, openIndex, question, temporaryPath } from './support/index.ts';
 
 const none = { documents: [], progressById: [], gone: [], removed: [] } as const;
 const [, second] = partitionOf(0).ids;
@@ -25,7 +24,7 @@ t.test('partitions: cover all ids without overlap, and are few for a long log', 
 
 t.test('partitions: any search finds what a scan finds, after edits, deletions and retention', async (t) => {
   const random = seededRandom(1);
-  const index = new IndexFile(temporaryPath(t));
+  const index = openIndex(temporaryPath(t));
   const conversations = Array.from({ length: 40 }, (_, at) => (at < 30 ? `g:${at}` : `d:1:${at - 29}`));
   const anyOf = <T>(items: readonly T[], first = items.length): T => items[random.below(first)] as T;
   const vocabulary = ['alpha', 'alpine', 'beta', 'gamma', 'delta', 'omega'];
@@ -81,7 +80,7 @@ t.test('partitions: any search finds what a scan finds, after edits, deletions a
 
 t.test('partitions: an older one is merged while newer messages arrive, also after edits', async (t) => {
   const path = temporaryPath(t);
-  const index = new IndexFile(path);
+  const index = openIndex(path);
   const random = seededRandom(2);
   const filler = () => Array.from({ length: 40 }, () => random.below(1e9).toString(36)).join(' ');
   const write = (first: number, count: number, word: string) =>
@@ -112,14 +111,14 @@ t.test('partitions: an older one is merged while newer messages arrive, also aft
 
 t.test('partitions: an index that lacks a table is replaced', async (t) => {
   const path = temporaryPath(t);
-  const first = new IndexFile(path);
+  const first = openIndex(path);
   const progressById = [['g:1', { first: 1, sequence: 1, revision: 0 }]] as const;
   first.write({ ...none, documents: [document(1, 'word', ['g1'])], progressById });
   first.close();
   const database = new SqliteFile(path);
   database.exec(`drop table ${partitionOf(1).table}`);
   database.close();
-  const index = new IndexFile(path);
+  const index = openIndex(path);
   t.throws(() => index.find(question('word', ['g1'])), /no such table/);
   t.same(index.readProgress(), []);
   index.close();

@@ -1,8 +1,8 @@
 /** A line copied from a message and pasted as a query finds the message. For more seeds, set `SEARCH_SEEDS=500 SEARCH_FIRST=1`. */
 import t from 'tap';
 import { type Random, seededRandom } from '../../src/base/prng.ts';
-import { IndexFile } from '../../src/search/index-file.ts';
-import { document, question, temporaryPath } from './support/index.ts';
+import type { IndexFile } from '../../src/search/index-file.ts';
+import { document, openIndex, question, temporaryPath } from './support/index.ts';
 
 const seeds = Number(process.env.SEARCH_SEEDS ?? 4);
 const first = Number(process.env.SEARCH_FIRST ?? 1);
@@ -105,7 +105,7 @@ function findMissedLines(index: IndexFile, id: number, text: string): readonly s
 t.test('search: each line of a message finds the message when used as a query', async (t) => {
   for (let seed = first; seed < first + seeds; seed++) {
     const random = seededRandom(seed);
-    const index = new IndexFile(temporaryPath(t));
+    const index = openIndex(temporaryPath(t));
     const documents = Array.from({ length: messages }, (_, at) =>
       document(at + 1, messageOf(random), ['lobby']),
     );

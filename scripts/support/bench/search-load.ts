@@ -49,6 +49,7 @@ export async function measureSearch(
   const root = await mkdtemp(join(tmpdir(), 'conclave-bench-search-'));
   const index = new ChildIndex(join(root, 'index.db'), systemClock, silentLogger);
   try {
+    await index.readProgress();
     const random = seededRandom(1);
     const timed = Math.min(maxTimedMessages, messages >> 1);
     const emptyIndexedPerSecond = await fill(index, [0, timed], nodeBatch, random);

@@ -1,4 +1,5 @@
 /** Message search over the native protocol. */
+import { writeFileSync } from 'node:fs';
 import t from 'tap';
 import { limits } from '../../../src/base/limits.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
@@ -10,9 +11,12 @@ import { type Frame, NativeClient, newSession } from '../../harness/native-clien
 import { LocalIndex, temporaryPath } from '../../search/support/index.ts';
 
 const searches: Search[] = [];
+const indexes: LocalIndex[] = [];
 const { nodes, stop } = await startNodes(2, {}, ({ machine: view, store }) => {
   const options = { view, store, clock: systemClock, logger: silentLogger, hasFreeSpace: () => true };
-  const search = new Search(new LocalIndex(temporaryPath(t)), options);
+  const index = new LocalIndex(temporaryPath(t));
+  const search = new Search(index, options);
+  indexes.push(index);
   searches.push(search);
   return { search };
 });
@@ -136,4 +140,28 @@ t.test('find: filters by time and by "has a file", with and without words', asyn
   t.equal(await count({ hasFile: true, until: sentMs }), 0);
   t.equal(await count({ since: sentMs + 1 }), 0);
   t.equal(await count({ hasFile: true }, eve), 0, 'only what one may read');
+});
+
+t.test('find: an index that is replaced while its node runs is filled again', async (t) => {
+  const damage = async (): Promise<void> => {
+    for (const index of indexes) {
+      await index.stop();
+      writeFileSync(index.path, 'no index');
+    }
+  };
+  const findAll = async (): Promise<readonly string[]> => {
+    // The request that meets the new file may fail.
+    await bob.query({ op: 'find', text: 'heirloom' });
+    for (;;) {
+      const { texts, complete } = await find(bob, { text: 'heirloom' });
+      if (complete) return texts;
+    }
+  };
+  await ann.change({ op: 'send', to: 'bob', text: 'heirloom 1' });
+  t.same(await findAll(), ['heirloom 1']);
+  await damage();
+  t.same(await findAll(), ['heirloom 1'], 'if a search meets the new file first');
+  await damage();
+  await ann.change({ op: 'send', to: 'bob', text: 'heirloom 2' });
+  t.same(await findAll(), ['heirloom 2', 'heirloom 1'], 'if a write does');
 });

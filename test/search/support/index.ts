@@ -20,6 +20,13 @@ export function temporaryPath(t: { teardown(action: () => unknown): void }): str
   return join(root, 'search', 'index.db');
 }
 
+/** Ready for writes and searches. */
+export function openIndex(path: string): IndexFile {
+  const index = new IndexFile(path);
+  index.readProgress();
+  return index;
+}
+
 export class LocalIndex implements SearchIndex {
   readonly path: string;
   readonly batches: IndexBatch[] = [];
