@@ -149,7 +149,9 @@ export class Hub {
   /** These come in thousands and would overflow the queue. At most one account is told, and the order does not matter. */
   #skipsQueue(event: ChatEvent): boolean {
     if (event.kind !== 'cursor-advanced')
-      return event.kind === 'trimmed' || event.kind === 'account-registered';
+      return (
+        event.kind === 'trimmed' || event.kind === 'direct-deleted' || event.kind === 'account-registered'
+      );
     return this.#view.conversation(event.advance.conversation)?.kind !== 'direct';
   }
 
@@ -210,6 +212,7 @@ export class Hub {
         return;
       // Clients see the new first message with their next request.
       case 'trimmed':
+      case 'direct-deleted':
       case 'account-registered':
         return;
       case 'group-created':

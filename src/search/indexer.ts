@@ -116,6 +116,8 @@ export class Indexer {
         if (isTracking) this.#behind.add(event.conversation, 0);
       } else if (event.kind === 'group-deleted') {
         this.#gone.add(event.group);
+      } else if (event.kind === 'direct-deleted') {
+        this.#gone.add(event.conversation);
       }
     }
     const isFirst = this.#awaitsFirstMessage && this.#arrived > 0;

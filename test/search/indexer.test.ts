@@ -316,6 +316,29 @@ t.test(
   },
 );
 
+t.test('indexer: removes a direct conversation when its last account is deleted', async (t) => {
+  const [index, clock] = [new LocalIndex(temporaryPath(t)), new VirtualClock()];
+  const [kim, lee] = [await NativeClient.join(httpPort, 'kim'), await NativeClient.join(httpPort, 'lee')];
+  const scopes = [`a${view.accountByName('kim')?.id}`];
+  const count = async (): Promise<number> => (await index.find(question('confidential', scopes))).length;
+  for (const to of ['kim', 'lee']) await kim.change({ op: 'send', to, text: 'confidential' });
+  const indexer = makeIndexer(index, clock);
+  await advanceUntil(clock, () => indexer.missing === 0);
+  const counts = [await count()];
+  for (const [client, user] of [
+    [kim, 'kim'],
+    [lee, 'lee'],
+  ] as const) {
+    const written = index.batches.length;
+    await client.change({ op: 'delete', user });
+    await advanceUntil(clock, () => index.batches.length > written);
+    counts.push(await count());
+  }
+  t.same(counts, [2, 1, 0]);
+  await indexer.stop();
+  await index.stop();
+});
+
 t.test('indexer: removes many conversations in transactions of limited size', async (t) => {
   const index = new LocalIndex(temporaryPath(t));
   const clock = new VirtualClock();

@@ -212,6 +212,8 @@ export type ChatEvent =
     }
   | { readonly kind: 'account-registered'; readonly account: AccountId; readonly name: string }
   | { readonly kind: 'account-deleted'; readonly account: AccountId; readonly name: string }
+  /** The accounts at both of its ends are deleted. */
+  | { readonly kind: 'direct-deleted'; readonly conversation: ConversationId }
   /** The password changed. Connections that logged in with an older one end, except session `by`. */
   | { readonly kind: 'credential-changed'; readonly account: AccountId; readonly by: SessionId | null }
   | { readonly kind: 'session-ended'; readonly session: SessionId }

@@ -170,7 +170,7 @@ t.test(
     t.same(result, { ok: true, receipt: { kind: 'account-deleted', account: ann, name: 'ann' } });
     t.same(
       events.map((event) => event.kind),
-      ['session-ended', 'session-ended', 'account-deleted'],
+      ['session-ended', 'session-ended', 'direct-deleted', 'account-deleted'],
     );
     t.equal(world.machine.accountByName('ann'), undefined);
     t.same(

@@ -42,7 +42,7 @@ export function removeAccount(context: Context): void {
     endMembership(context, group, actor, 'deleted');
   tables.conversations.leaveLobby(actor.id);
   tables.preferences.remove(actor.id, tables.conversations.lobby.id);
-  purgeSomeOfAccount(tables, actor.id, context.entry.format);
+  purgeSomeOfAccount(context, actor.id);
   tables.profiles.remove(actor.id);
   tables.push.removeOf(actor.id);
   tables.hooks.removeOf(actor.id);

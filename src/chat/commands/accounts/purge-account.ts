@@ -3,7 +3,7 @@ import { directConversationId } from '../../conversations/conversation.ts';
 import { purgeFormat } from '../../conversations/purges.ts';
 import type { AccountId } from '../../vocabulary/types.ts';
 import { command } from '../command.ts';
-import { accept, reject, type Tables } from '../context.ts';
+import { accept, type Context, reject } from '../context.ts';
 
 /** Continues the deletion of an account. */
 export const purgeAccount = command({
@@ -12,22 +12,24 @@ export const purgeAccount = command({
   since: purgeFormat,
   by: 'node',
   fields: { account: integer },
-  apply({ entry, tables }, { account }) {
-    if (!tables.purges.accounts.has(account)) return reject('UNKNOWN_USER');
-    purgeSomeOfAccount(tables, account, entry.format);
+  apply(context, { account }) {
+    if (!context.tables.purges.accounts.has(account)) return reject('UNKNOWN_USER');
+    purgeSomeOfAccount(context, account);
     return accept({ kind: 'noted' });
   },
 });
 
 /** Removes a deleted account from some of its threads and direct conversations, and records whether any are left. */
-export function purgeSomeOfAccount(tables: Tables, account: AccountId, format: number): void {
-  const { conversations, preferences, purges, senders, threads } = tables;
-  const count = purges.perEntry(format);
+export function purgeSomeOfAccount(context: Context, account: AccountId): void {
+  const { conversations, preferences, purges, senders, threads } = context.tables;
+  const count = purges.perEntry(context.entry.format);
   const followsMore = threads.removeFollower(account, count);
   for (const partner of conversations.leaveDirects(account, count)) {
     const id = directConversationId(account, partner);
     senders.forgetConversation(id);
     preferences.remove(account, id);
+    if (conversations.knownDirect(account, partner) === undefined)
+      context.emit({ kind: 'direct-deleted', conversation: id });
   }
   if (followsMore || conversations.hasDirects(account)) purges.accounts.put({ account });
   else purges.accounts.delete(account);
