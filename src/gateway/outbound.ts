@@ -6,8 +6,8 @@ import { publicOrigin } from './http/public-origin.ts';
 import { LinkPreviews } from './previews/link-previews.ts';
 import { PreviewFetcher } from './previews/preview-fetcher.ts';
 import { Audience } from './push/audience.ts';
-import { PushRunner } from './push/push-runner.ts';
 import { PushSender } from './push/push-sender.ts';
+import { PushTerms } from './push/push-terms.ts';
 import type { OutboundPorts } from './requests/outbound-service.ts';
 import { policyOf } from './requests/policy.ts';
 import type { Service } from './requests/service.ts';
@@ -17,9 +17,7 @@ export class Outbound implements OutboundPorts {
   readonly previews?: LinkPreviews;
   readonly push?: NonNullable<OutboundPorts['push']>;
   readonly #options: GatewayOptions;
-  /** While this node leads. */
-  #runner: PushRunner | null = null;
-  #unsubscribe: readonly (() => void)[] = [];
+  #terms: PushTerms | null = null;
 
   constructor(options: GatewayOptions) {
     this.#options = options;
@@ -44,25 +42,11 @@ export class Outbound implements OutboundPorts {
     const contact = config.push.contact ?? `https://${new URL(publicOrigin(config, node)).hostname}`;
     const sender = new PushSender({ secrets, view, caller: new GuardedCaller(clock, rules), clock, contact });
     const audience = new Audience(view, history, clock);
-    const follow = (leader: number | null): void => {
-      if ((leader === node) === (this.#runner !== null)) return;
-      void this.#runner?.stop();
-      this.#runner =
-        leader === node ? new PushRunner({ view, audience, sender, clock, logger, proposeOwn }) : null;
-      this.#runner?.start();
-    };
-    this.#unsubscribe = [
-      engine.onLeader(follow),
-      engine.onApplied(({ events }) => this.#runner?.applied(events)),
-    ];
-    follow(engine.status().leader);
+    this.#terms = new PushTerms(engine, node, { view, audience, sender, clock, logger, proposeOwn });
   }
 
   /** The engine must still run. */
   async stop(): Promise<void> {
-    for (const unsubscribe of this.#unsubscribe) unsubscribe();
-    const runner = this.#runner;
-    this.#runner = null;
-    await runner?.stop();
+    await this.#terms?.stop();
   }
 }

@@ -119,6 +119,10 @@ export type ViolationKind =
   | 'not-live'
   /** A chat page shows something else than the cluster has. */
   | 'wrong-page'
+  /** A search or an index differs from the messages. */
+  | 'wrong-search'
+  /** A webhook or a subscriber did not get what the messages imply. */
+  | 'wrong-delivery'
   /** A node stopped because of an internal contradiction, or refused an undamaged disk. */
   | 'contradiction';
 

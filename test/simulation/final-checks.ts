@@ -9,6 +9,8 @@ import { checkRefusals, type FaultTimes } from '../checkers/refusals.ts';
 import { checkSessions } from '../checkers/sessions.ts';
 import { judge } from '../checkers/verdict.ts';
 import { type Actor, GROUP } from './actor.ts';
+import type { Background } from './background/background.ts';
+import { checkBackground } from './background/checks.ts';
 import type { FaultKind } from './faults.ts';
 import type { Injector } from './injector.ts';
 import { checkPages } from './page-checks.ts';
@@ -17,6 +19,7 @@ import type { Plan } from './plan.ts';
 import { profiles } from './profiles.ts';
 import type { Records } from './records.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
+import type { Tally } from './tally.ts';
 import type { Watch } from './watch.ts';
 import type { World } from './world.ts';
 
@@ -30,6 +33,8 @@ export interface FinishedRun {
   readonly injector: Injector;
   readonly users: readonly Actor[];
   readonly pages: readonly PageUser[];
+  readonly background: Background | null;
+  readonly happened: Tally;
   readonly conversations: readonly string[];
   isMember(user: Actor, conversation: string): boolean;
   settle(withinMs: number): Promise<void>;
@@ -57,6 +62,7 @@ export async function checkRun(run: FinishedRun): Promise<readonly Violation[]> 
     ...(await checkFiles(run)),
     ...(await checkPages(run.world, run.pages, run.plan.retentionMs !== undefined)),
     ...(await checkStates(run)),
+    ...(await checkBackground(run)),
     ...checkPurges(run),
   ];
 }

@@ -121,9 +121,10 @@ export function makePlan({ seed, seconds, profile, nodes }: PlanOptions): Plan {
   };
   const [faults, actions] = [planFaults(chosen, random), planActions(chosen, random)];
   const habits = { keepsOutbox: random.below(2) === 0, slowUsers: random.below(2) === 0 };
-  const { hasBots = false, hasRetention = false } = profiles[profile];
-  // With small appends, a follower cannot keep up with the bots or with retention.
-  const smallAppends = random.below(4) === 0 && !hasBots && !hasRetention;
+  const { hasBots = false, hasBackground = false } = profiles[profile];
+  const hasRetention = profiles[profile].hasRetention ?? (hasBackground && random.below(2) === 0);
+  // With small appends, a follower cannot keep up with the bots, their answers or retention.
+  const smallAppends = random.below(4) === 0 && !hasBots && !hasBackground && !hasRetention;
   const requestsBarriers = random.below(2) === 0;
   const bystanders =
     profiles[profile].isCrowded === true ? (crowdSizes[random.below(crowdSizes.length)] ?? 0) : 0;

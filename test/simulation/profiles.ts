@@ -24,6 +24,7 @@ export const profileNames = [
   'devices',
   'purges',
   'retention',
+  'background',
   'proxy',
   'mixed',
   'everything',
@@ -57,6 +58,8 @@ export interface Profile {
   readonly hasBots?: true;
   /** Messages are kept for seconds. */
   readonly hasRetention?: true;
+  /** Nodes also search, serve webhooks and send notifications. In half of the runs, messages expire. */
+  readonly hasBackground?: true;
   /** Clients reach the nodes only through a proxy. */
   readonly hasProxy?: true;
   /** The log is compacted every few entries. */
@@ -200,6 +203,16 @@ export const profiles: Readonly<Record<ProfileName, Profile>> = {
     hasPages: true,
     hasShortLog: true,
     hasRetention: true,
+  },
+  /** Without clock faults, since old messages notify nobody. */
+  background: {
+    faults: { ...network, ...storage, wipe: 2, retire: 1, rot: 3 },
+    pick: 0.5,
+    everyMs: 3_500,
+    amends: true,
+    hasPages: true,
+    hasShortLog: true,
+    hasBackground: true,
   },
   proxy: { faults: all, pick: 0.5, everyMs: 3_500, sendsFiles: true, hasProxy: true },
   /** Combines what other profiles keep apart: damage, changes of members and torn writes while snapshots are sent and messages are edited. */

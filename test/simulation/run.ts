@@ -3,8 +3,9 @@ import { parseConfig } from '../../src/base/config.ts';
 import { limits } from '../../src/base/limits.ts';
 import { seededRandom } from '../../src/base/prng.ts';
 import { Actor, GROUP } from './actor.ts';
+import { Background } from './background/background.ts';
 import { ClientNetwork } from './client-network.ts';
-import { clientOptionsOf } from './client-options.ts';
+import { type ClientPlace, clientOptionsOf } from './client-options.ts';
 import { awaitLostRequests, requestEverythingAgain } from './closing-round.ts';
 import { checkRun } from './final-checks.ts';
 import { Host } from './host.ts';
@@ -63,6 +64,7 @@ export class Run {
   readonly cluster: SimulatedCluster;
   readonly actors: readonly Actor[];
   readonly pages: readonly PageUser[];
+  readonly background: Background | null;
   readonly #lineUser: LineUser;
   readonly #operator: Operator;
   readonly #peers: PeerNetwork;
@@ -86,6 +88,10 @@ export class Run {
     const ids = Array.from({ length: plan.nodes }, (_, i) => i + 1);
     this.#peers = new PeerNetwork({ world, random: stream(3), injected: this.injected, nodes: ids });
     const clients = new ClientNetwork(world, stream(5));
+    this.background =
+      profiles[plan.profile].hasBackground === true
+        ? new Background(stream(33), () => world.nowMs < plan.endMs)
+        : null;
     const environment: NodeEnvironment = {
       world,
       config: configOf(ids, plan),
@@ -95,6 +101,7 @@ export class Run {
       bystanders: plan.bystanders ?? 0,
       // The final checks need states that no longer change.
       retentionMs: () => (world.nowMs < plan.endMs ? (plan.retentionMs ?? null) : null),
+      background: this.background,
       peers: this.#peers,
       clients,
       watch: this.watch,
@@ -123,15 +130,14 @@ export class Run {
         marksRead: profiles[plan.profile].marksRead === true,
       });
     });
-    this.pages = pagesOf(profiles[plan.profile]).map((name, i) => {
-      const host = new Host(world, 24 + i, name, { wallSkewMs: 0, rate: 1 });
-      return new PageUser(name, { host, network: clients, ports, random: stream(24 + i) });
-    });
-    if (profiles[plan.profile].hasBots === true) {
-      const host = new Host(world, 28, 'bot', { wallSkewMs: 0, rate: 1 });
-      const options = clientOptionsOf({ host, network: clients, ports, random: stream(28) });
-      void runBots(options, () => world.nowMs < plan.endMs);
-    }
+    const placeOf = (number: number, name: string): ClientPlace => {
+      const host = new Host(world, number, name, { wallSkewMs: 0, rate: 1 });
+      return { host, network: clients, ports, random: stream(number) };
+    };
+    this.pages = pagesOf(profiles[plan.profile]).map((name, i) => new PageUser(name, placeOf(24 + i, name)));
+    if (profiles[plan.profile].hasBots === true)
+      void runBots(clientOptionsOf(placeOf(28, 'bot')), () => world.nowMs < plan.endMs);
+    this.background?.startWriter(clientOptionsOf(placeOf(29, 'writer')));
     this.#lineUser = new LineUser('gus', world, this.records);
     const { cluster, records, happened } = this;
     this.#operator = new Operator({ world, cluster, random: stream(31), records, events: happened });
@@ -172,6 +178,7 @@ export class Run {
       this.watch.report({ kind: 'contradiction', text });
     }
     for (const actor of this.actors) actor.close();
+    this.background?.close();
     return this.#report();
   }
 

@@ -24,6 +24,8 @@ import type { CompactionSettings } from '../../src/replication/replica/compactio
 import { type DataDirectory, openDataDirectory } from '../../src/replication/storage/data-directory.ts';
 import { withVersions } from '../../src/replication/transport/versioned-transport.ts';
 import type { StateStore } from '../../src/store/state-store.ts';
+import type { Background } from './background/background.ts';
+import type { NodeTasks } from './background/node-tasks.ts';
 import { addBystanders, CROWDED_TURN_MS, withBystanders } from './bystanders.ts';
 import type { ClientNetwork } from './client-network.ts';
 import { startFastRetention } from './fast-retention.ts';
@@ -46,6 +48,8 @@ export interface NodeEnvironment {
   readonly bystanders: number;
   /** Time for which messages are kept; null: forever. */
   readonly retentionMs: () => number | null;
+  /** Null: no search, webhooks or notifications. */
+  readonly background: Background | null;
   readonly peers: PeerNetwork;
   readonly clients: ClientNetwork;
   readonly watch: Watch;
@@ -73,6 +77,7 @@ export class SimulatedNode {
   #chat: ChatMachine | null = null;
   #stopping: Promise<void> | null = null;
   incarnation = 0;
+  tasks: NodeTasks | null = null;
 
   constructor(machine: Machine, environment: NodeEnvironment, onFatal: (error: unknown) => void) {
     this.node = machine.node;
@@ -134,7 +139,7 @@ export class SimulatedNode {
     disk: Disk,
     context: NodeContext,
   ): Promise<void> {
-    const { config, bystanders, clients, watch, wiring, random } = this.#environment;
+    const { config, bystanders, background, clients, watch, wiring, random } = this.#environment;
     const { clock } = context;
     const handle = this.#createEngine(directory, chat, disk, context);
     const engine = watch.engine(this.node, wiring.engine(handle.engine, context));
@@ -142,16 +147,14 @@ export class SimulatedNode {
     const files = await openFiles({ disk, roots: chat.files, peers, clock, random, logger: silentLogger });
     this.#files = files;
     handle.streams.onRequest((_node, question) => files.answer(question));
+    const parts = { config, node: this.node, engine, store: directory.store, clock, random };
+    this.tasks = background?.tasksOf({ ...parts, host: this.host, view: chat }, this.#machine.disk) ?? null;
     const edge = new Edge({
-      config,
-      node: this.node,
-      engine,
+      ...parts,
+      ...this.tasks?.edgeOptions,
       bus: handle.bus,
       view: withBystanders(chat, bystanders),
-      store: directory.store,
       files,
-      clock,
-      random,
       logger: silentLogger,
       turn: (action) => this.#defer(action, bystanders > 0 ? CROWDED_TURN_MS : 0),
       // Node 1 is always busy, the others never.
@@ -164,6 +167,7 @@ export class SimulatedNode {
     await handle.start();
     files.start();
     edge.start();
+    this.tasks?.start(edge);
     const { retentionMs } = this.#environment;
     if (retentionMs() !== null) {
       startFastRetention({
@@ -241,6 +245,7 @@ export class SimulatedNode {
     if (engine.status().role === 'leader') await engine.handOver();
     if (edge.shouldDrain) await edge.drain();
     await this.#waitFor(edge.leave());
+    if (this.tasks !== null) await this.#waitFor(this.tasks.stop());
     await this.#waitFor(edge.flush());
     edge.stop();
     this.#files?.stop();

@@ -1,4 +1,5 @@
 import { CodedError } from '../../../src/base/errors.ts';
+import { backgroundMutants } from './background.ts';
 import { clientMutants } from './clients.ts';
 import { clockMutants } from './clocks.ts';
 import { consensusMutants } from './consensus.ts';
@@ -12,6 +13,7 @@ export const mutants: readonly Mutant[] = [
   ...stateMutants,
   ...clientMutants,
   ...clockMutants,
+  ...backgroundMutants,
 ];
 
 /** Throws CodedError USAGE for an unknown name. */

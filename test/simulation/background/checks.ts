@@ -1,0 +1,73 @@
+/** After the cluster has recovered: waits for the tasks of the nodes, and compares their results with the messages. */
+import { assert } from '../../../src/base/assert.ts';
+import type { ChatView } from '../../../src/chat/vocabulary/view.ts';
+import type { HistoryReader } from '../../../src/gateway/reads/history.ts';
+import type { MessageEntry } from '../../../src/protocol/requests.ts';
+import type { Violation } from '../../checkers/history.ts';
+import type { SimulatedCluster } from '../simulated-cluster.ts';
+import type { Tally } from '../tally.ts';
+import type { World } from '../world.ts';
+import type { Background } from './background.ts';
+import { compareHooks, compareNotifications } from './delivery-checks.ts';
+import { compareIndex, type Messages } from './index-checks.ts';
+
+interface RecoveredRun {
+  readonly world: World;
+  readonly cluster: SimulatedCluster;
+  readonly background: Background | null;
+  readonly happened: Tally;
+}
+
+/** Longer than a node waits before it begins to index. */
+const INDEXING_MS = 200_000;
+/** For the last retries, and for removals, which do not count as missing. */
+const REMAINDER_MS = 30_000;
+
+export async function checkBackground(run: RecoveredRun): Promise<readonly Violation[]> {
+  const { world, cluster, background, happened } = run;
+  if (background === null) return [];
+  const { writer, receivers } = background;
+  const isIndexed = (): boolean => cluster.nodes.every(({ tasks }) => tasks?.search.missing === 0);
+  await world.run(world.nowMs + INDEXING_MS, isIndexed);
+  await world.run(world.nowMs + REMAINDER_MS);
+  if (writer?.isDone !== true) return [{ kind: 'not-live', text: 'the writer gets no answer' }];
+  if (!isIndexed()) return [{ kind: 'not-live', text: 'a search index does not catch up' }];
+  const { chat, service } = cluster.leader ?? {};
+  assert(chat != null && service != null, 'a node leads');
+  const reading = readMessages(chat, service.history);
+  await world.run(world.nowMs + REMAINDER_MS, () => reading.open === 0);
+  assert(reading.open === 0, 'the leader reads its messages');
+  const { messages } = reading;
+  const inIndexes = cluster.machines.flatMap(({ node, disk }) =>
+    [...compareIndex(background.indexOn(disk).file, messages)].map(
+      (text) => `the index of node ${node} ${text}`,
+    ),
+  );
+  const atReceivers = [
+    ...compareHooks(chat, messages, receivers),
+    ...compareNotifications(chat, messages, receivers),
+  ];
+  happened.add('requests of webhooks', receivers.requests.length);
+  happened.add('mentions notified', receivers.notified.size);
+  return [
+    ...writer.violations,
+    ...inIndexes.map((text) => ({ kind: 'wrong-search', text }) as const),
+    ...atReceivers.map((text) => ({ kind: 'wrong-delivery', text }) as const),
+  ];
+}
+
+/** Fills the result while the world runs. A read that fails stays open. */
+function readMessages(chat: ChatView, history: HistoryReader): { open: number; readonly messages: Messages } {
+  const reading = { open: 0, messages: new Map<string, readonly MessageEntry[]>() };
+  for (const id of chat.conversationIds()) {
+    const { firstSequence: first = 1, lastSequence: last = 0 } = chat.conversation(id) ?? {};
+    const sequences = Array.from({ length: last - first + 1 }, (_, at) => first + at);
+    const keep = (messages: readonly MessageEntry[]): void => {
+      reading.messages.set(id, messages);
+      reading.open--;
+    };
+    reading.open++;
+    history.pick(id, sequences).then(keep, () => undefined);
+  }
+  return reading;
+}
