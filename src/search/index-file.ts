@@ -69,8 +69,8 @@ export class IndexFile {
       database.exec('begin immediate');
       try {
         for (const id of gone) this.#forget(id);
-        this.#remove(removed);
         this.#insert(documents);
+        this.#remove(removed);
         for (const [id, progress] of progressById) this.#advance(id, progress);
         this.#merger.step(database, documents);
         database.exec('commit');

@@ -29,7 +29,7 @@ export interface IndexBatch {
   readonly progressById: readonly (readonly [ConversationId, IndexProgress])[];
   /** Deleted conversations. */
   readonly gone: readonly ConversationId[];
-  /** Log indexes of deleted messages. */
+  /** Log indexes of deleted messages. They may be among `documents`, if they were deleted while the batch was gathered. */
   readonly removed: readonly number[];
 }
 

@@ -247,6 +247,13 @@ t.test('index: replaces a damaged file by an empty index', async (t) => {
   damaged.close();
 });
 
+t.test('index: a message that one transaction adds and removes is gone', async (t) => {
+  const index = openIndex(temporaryPath(t));
+  index.write({ ...none, documents: [document(1, 'word', ['g1'])], removed: [1] });
+  t.same(index.find(question('word', ['g1'])), []);
+  index.close();
+});
+
 t.test('index: a new file refuses writes and searches until its progress is read', async (t) => {
   const path = temporaryPath(t);
   new IndexFile(path).close();
