@@ -13,6 +13,7 @@ import type { Background } from './background/background.ts';
 import { checkBackground } from './background/checks.ts';
 import type { FaultKind } from './faults.ts';
 import type { Injector } from './injector.ts';
+import type { Liveness } from './liveness.ts';
 import { checkPages } from './page-checks.ts';
 import type { PageUser } from './page-user.ts';
 import type { Plan } from './plan.ts';
@@ -35,9 +36,7 @@ export interface FinishedRun {
   readonly pages: readonly PageUser[];
   readonly background: Background | null;
   readonly happened: Tally;
-  readonly conversations: readonly string[];
-  isMember(user: Actor, conversation: string): boolean;
-  settle(withinMs: number): Promise<void>;
+  readonly liveness: Liveness;
 }
 
 /** Time in which a damaged state must be replaced. */
@@ -96,8 +95,8 @@ function checkLostSessions({ plan, records: { answers } }: FinishedRun): readonl
   return checkSessions(answers.all, answers.lostSessions, plan.sessionIdleMs);
 }
 
-function conversationsOf(run: FinishedRun, user: Actor): readonly string[] {
-  return run.conversations.filter((conversation) => run.isMember(user, conversation));
+function conversationsOf({ liveness }: FinishedRun, user: Actor): readonly string[] {
+  return liveness.conversations.filter((conversation) => liveness.isMember(user, conversation));
 }
 
 function readingOf(run: FinishedRun, user: Actor): PersonSessions {
@@ -129,7 +128,7 @@ async function readEverything(run: FinishedRun): Promise<readonly Violation[]> {
   }
   await world.run(world.nowMs + 10_000, () => open === 0);
   // The reads are acknowledged, which is replicated, too.
-  await run.settle(10_000);
+  await run.liveness.settle(10_000);
   if (open === 0 && failed === 0) return [];
   return [
     {
@@ -176,13 +175,13 @@ async function readDamagedState(run: FinishedRun): Promise<void> {
   const range = { from: 1, to: Number.MAX_SAFE_INTEGER, limit: 100_000 };
   for (const stream of watch.state.streams.keys()) store.readStream(stream, range).catch(() => undefined);
   await world.run(world.nowMs + REPAIR_MS, () => false);
-  await run.settle(REPAIR_MS);
+  await run.liveness.settle(REPAIR_MS);
 }
 
 async function checkStates(run: FinishedRun): Promise<readonly Violation[]> {
   await readDamagedState(run);
   // The downloads may have added entries, and states are comparable only at the same index.
-  await run.settle(10_000);
+  await run.liveness.settle(10_000);
   const violations: Violation[] = [];
   const digests = new Set<string>();
   let open = 0;

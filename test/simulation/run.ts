@@ -11,6 +11,7 @@ import { checkRun } from './final-checks.ts';
 import { Host } from './host.ts';
 import { Injector } from './injector.ts';
 import { LineUser } from './line-user.ts';
+import { Liveness } from './liveness.ts';
 import { MajorityWatch } from './majority-watch.ts';
 import { PeerNetwork } from './network.ts';
 import { Operator } from './operator.ts';
@@ -47,8 +48,6 @@ export interface RunOptions {
   readonly trace?: Trace;
 }
 
-/** After the faults, the cluster must recover and answer every request within this time. */
-const LIVENESS_MS = 60_000;
 const USERS = ['ann', 'bob', 'cat', 'dan'];
 const CONTENDERS = ['eve', 'fay'];
 const CONTESTED = ['kim', 'lee'];
@@ -66,7 +65,8 @@ export class Run {
   readonly pages: readonly PageUser[];
   readonly background: Background | null;
   readonly #lineUser: LineUser;
-  readonly #operator: Operator;
+  readonly operator: Operator;
+  readonly liveness = new Liveness(this);
   readonly #peers: PeerNetwork;
   readonly injector: Injector;
 
@@ -140,7 +140,7 @@ export class Run {
     this.background?.startWriter(clientOptionsOf(placeOf(29, 'writer')));
     this.#lineUser = new LineUser('gus', world, this.records);
     const { cluster, records, happened } = this;
-    this.#operator = new Operator({ world, cluster, random: stream(31), records, events: happened });
+    this.operator = new Operator({ world, cluster, random: stream(31), records, events: happened });
     const restartClient = (client: number, anew: boolean): void =>
       this.actors[client % this.actors.length]?.restart(anew);
     this.injector = new Injector({
@@ -149,7 +149,7 @@ export class Run {
       peers: this.#peers,
       clients,
       injected: this.injected,
-      operator: this.#operator,
+      operator: this.operator,
       restartClient,
     });
     this.watch.onElection = (node) => this.injector.onElection(node);
@@ -165,7 +165,7 @@ export class Run {
     });
   }
 
-  get #users(): readonly Actor[] {
+  get users(): readonly Actor[] {
     return this.actors.slice(0, this.plan.users);
   }
 
@@ -185,8 +185,8 @@ export class Run {
   async #executePlan(): Promise<void> {
     const { world, plan, cluster, watch } = this;
     for (const { node } of cluster.machines) cluster.start(node);
-    for (const user of this.#users) void user.join();
-    this.#operator.start();
+    for (const user of this.users) void user.join();
+    this.operator.start();
     if (profiles[plan.profile].watchesMajority === true) {
       const report = watch.report.bind(watch);
       const majority = new MajorityWatch({ world, cluster, peers: this.#peers, report });
@@ -258,7 +258,7 @@ export class Run {
 
   /** Messages go to the group only when all users are members, so that each of them must receive all of it. */
   #addressOf({ kind, to }: Extract<ClientAction, { kind: 'send' | 'post' }>): string {
-    const toGroup = kind === 'post' && this.#users.every((user) => user.isInGroup);
+    const toGroup = kind === 'post' && this.users.every((user) => user.isInGroup);
     return toGroup ? GROUP : (this.actors[to]?.name ?? '');
   }
 
@@ -266,7 +266,7 @@ export class Run {
   async #recover(): Promise<void> {
     const { watch, world, cluster, records, users } = this;
     this.injector.heal();
-    await this.#waitUntilQuiet();
+    await this.liveness.waitUntilQuiet();
     if (watch.findings.length > 0) return;
     for (const violation of await checkReadMarks(this)) watch.report(violation);
     await awaitLostRequests(this, this.plan.endMs);
@@ -274,7 +274,7 @@ export class Run {
     // Sessions may have expired during a long outage, which only the next entry reveals. At the limit, each new one displaces another.
     for (let round = 0; round <= (maxSessions ?? 0); round++) {
       for (const user of users) user.send(GROUP);
-      await this.#waitUntilQuiet();
+      await this.liveness.waitUntilQuiet();
       if (watch.findings.length > 0) return;
     }
     // At the limit, their logins would interrupt the others.
@@ -289,100 +289,7 @@ export class Run {
       lineUser: this.#lineUser,
     };
     for (const violation of await requestEverythingAgain(participants)) watch.report(violation);
-    await this.#waitUntilQuiet();
-  }
-
-  async #waitUntilQuiet(): Promise<void> {
-    const { watch } = this;
-    await this.settle(LIVENESS_MS);
-    if (watch.findings.length > 0 || this.#isQuiet()) return;
-    if (this.#isServing()) {
-      for (const text of this.#unread()) watch.report({ kind: 'lost', text });
-      return;
-    }
-    const open = this.actors.filter((actor) => !this.#isServed(actor)).map(({ name }) => name);
-    const states = this.cluster.machines.map(({ node }) => {
-      const status = this.cluster.node(node)?.engine?.status();
-      if (status === undefined) return `node ${node} does not run`;
-      return `node ${node} is ${status.role} in term ${status.term}, applied ${status.appliedIndex} of ${status.commitIndex}`;
-    });
-    const text = `${LIVENESS_MS / 1_000} s after the last fault: ${states.join(', ')}; not served: ${open.join(', ') || 'none'}`;
-    watch.report({ kind: 'not-live', text });
-  }
-
-  /** Waits until all is quiet. Polls every 100 ms, because the check costs more than most events. */
-  async settle(withinMs: number): Promise<void> {
-    const { world, watch } = this;
-    const endMs = world.nowMs + withinMs;
-    while (world.nowMs < endMs && watch.findings.length === 0) {
-      await world.run(Math.min(endMs, world.nowMs + 100), () => watch.findings.length > 0);
-      if (this.#isQuiet()) return;
-    }
-  }
-
-  /** The cluster serves, and every user has received every message. */
-  #isQuiet(): boolean {
-    return this.#isServing() && this.#allRead();
-  }
-
-  /** There is a leader, all nodes are members and have applied the same, and all clients are connected and have no open request. */
-  #isServing(): boolean {
-    const { leadership, machines } = this.cluster;
-    const commit = leadership?.status.commitIndex;
-    if (commit === undefined) return false;
-    for (const { node } of machines) {
-      const status = this.cluster.node(node)?.engine?.status();
-      if (status === undefined || status.appliedIndex !== commit || status.leader === null) return false;
-      // A node notices free space with its next check.
-      if (status.alarms.some((alarm) => alarm.startsWith('disk: too little room'))) return false;
-    }
-    return this.#operator.isComplete && this.actors.every((actor) => this.#isServed(actor));
-  }
-
-  /** A client notices only by a timeout that its node has lost power and restarted. */
-  #isServed({ connection, pending }: Actor): boolean {
-    if (connection === null || pending > 0) return false;
-    const host = this.cluster.node(connection.node)?.host;
-    return host !== undefined && host.startedMs <= connection.sinceMs;
-  }
-
-  #allRead(): boolean {
-    if (!this.#users.every((user) => user.isLoggedIn && user.isInGroup)) return false;
-    return this.#unread().next().done === true;
-  }
-
-  /** Describes undelivered messages. */
-  *#unread(): Generator<string> {
-    for (const user of this.#users) {
-      for (const conversation of this.conversations) {
-        if (!this.isMember(user, conversation)) continue;
-        const expired = this.records.firstOf(conversation) - 1;
-        const messages = expired + (this.watch.state.streams.get(conversation)?.length ?? 0);
-        const read = Math.max(
-          expired,
-          ...user.readers.map((reader) => this.records.highestRead(reader, conversation)),
-        );
-        if (read < messages)
-          yield `${user.name} has been shown ${read} of ${messages} messages in ${conversation}, ${LIVENESS_MS / 1_000} s after the last fault`;
-      }
-    }
-  }
-
-  /** Conversations with messages, without the streams of their amendments. */
-  get conversations(): readonly string[] {
-    return [...this.watch.state.streams.keys()].filter((stream) => !stream.endsWith('~'));
-  }
-
-  isMember(user: Actor, conversation: string): boolean {
-    const [kind, a, b] = conversation.split(':');
-    if (kind === 'g')
-      return user.isInGroup && this.cluster.leader?.chat?.groupByName(GROUP.slice(1))?.id === conversation;
-    const account = this.cluster.leader?.chat?.accountByName(user.name)?.id;
-    return account !== undefined && (String(account) === a || String(account) === b);
-  }
-
-  get users(): readonly Actor[] {
-    return this.#users;
+    await this.liveness.waitUntilQuiet();
   }
 
   #report(): RunReport {
