@@ -39,4 +39,7 @@ export const firstSeeds: Readonly<Record<string, number>> = {
   'page-misses-amendments': 1,
   'wall-clock-elections': 1,
   'cluster-time-by-wall-clock': 1,
+  'index-replaced-unnoticed': 4,
+  'hook-not-retried': 2,
+  'push-not-resumed': 2,
 };
