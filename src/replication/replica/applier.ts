@@ -105,10 +105,10 @@ export class Applier<Result, Event> {
     if (!this.#isResuming && this.#queue.length > 0) this.#run();
   }
 
-  /** Resolves when the queue is empty. */
+  /** Resolves when the queue is empty, or the applier has stopped. */
   async idle(): Promise<void> {
     this.run();
-    if (this.#queue.length === 0) return;
+    if (this.#stopped || this.#queue.length === 0) return;
     await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
   }
 

@@ -111,6 +111,18 @@ t.test('applier: splits long work into slices and yields between them', async (t
   );
 });
 
+t.test('applier: once stopped it is idle, also with entries left', async (t) => {
+  const { applier, turns } = applierOf(new HeldStore());
+  const resolved: string[] = [];
+  applier.enqueue(work(2, 3_000));
+  void applier.idle().then(() => resolved.push('before'));
+  applier.stop();
+  while (turns.length > 0) turns.shift()?.();
+  void applier.idle().then(() => resolved.push('after'));
+  await settle();
+  t.same(resolved.toSorted(), ['after', 'before']);
+});
+
 t.test('applier: a slice ends after a few entries if each takes milliseconds', async (t) => {
   const { applier, machine, slices } = applierOf(new HeldStore(), {
     monotonicMs: (): number => 5 * machine.texts.length,
