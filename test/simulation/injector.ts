@@ -294,9 +294,8 @@ export class Injector {
     const damaged = cluster.nodeWithDamagedState;
     if (damaged === null || damaged === id) return false;
     const appliedOn = (node: number): number => cluster.node(node)?.engine?.status().appliedIndex ?? 0;
-    return cluster.machines.every(
-      ({ node }) => node === id || node === damaged || appliedOn(node) < appliedOn(id),
-    );
+    const newest = Math.max(appliedOn(id), appliedOn(damaged));
+    return cluster.machines.every(({ node }) => node === id || node === damaged || appliedOn(node) < newest);
   }
 
   #damageStoppedNode(fault: Extract<Fault, { kind: 'flip' | 'hole' | 'wipe' }>): boolean {
@@ -306,6 +305,8 @@ export class Injector {
       return false;
     const damage = (): void => {
       const { disk } = cluster.machine(node);
+      // It may have acknowledged more entries while it stopped.
+      if (this.#isLastIntactCopy(node)) return;
       if (kind === 'wipe') {
         cluster.wipe(node);
         return;

@@ -30,6 +30,8 @@ export async function checkBackground(run: RecoveredRun): Promise<readonly Viola
   const isIndexed = (): boolean => cluster.nodes.every(({ tasks }) => tasks?.search.missing === 0);
   await world.run(world.nowMs + INDEXING_MS, isIndexed);
   await world.run(world.nowMs + REMAINDER_MS);
+  // A late removal may have replaced a node.
+  await world.run(world.nowMs + INDEXING_MS, isIndexed);
   if (writer?.isDone !== true) return [{ kind: 'not-live', text: 'the writer gets no answer' }];
   if (!isIndexed()) return [{ kind: 'not-live', text: 'a search index does not catch up' }];
   const { chat, service } = cluster.leader ?? {};
