@@ -100,7 +100,7 @@ export class SimulatedCluster {
   async stop(id: number): Promise<boolean> {
     const node = this.#nodes.get(id);
     if (node === undefined) return false;
-    if (node.service === null) {
+    if (!node.hasStarted) {
       this.kill(id, false);
       return false;
     }

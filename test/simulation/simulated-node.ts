@@ -77,6 +77,8 @@ export class SimulatedNode {
   #chat: ChatMachine | null = null;
   #stopping: Promise<void> | null = null;
   incarnation = 0;
+  /** Until then `main` has no handler for SIGTERM, which ends the process at once. */
+  hasStarted = false;
   tasks: NodeTasks | null = null;
 
   constructor(machine: Machine, environment: NodeEnvironment, onFatal: (error: unknown) => void) {
@@ -165,6 +167,7 @@ export class SimulatedNode {
     addBystanders(edge, bystanders);
     this.#edge = edge;
     await handle.start();
+    this.hasStarted = true;
     files.start();
     edge.start();
     this.tasks?.start(edge);
