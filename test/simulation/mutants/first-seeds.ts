@@ -22,7 +22,7 @@ export const firstSeeds: Readonly<Record<string, number>> = {
   'barrier-shared': 24,
   'sequence-table-missing': 2,
   'dedupe-forgotten': 2,
-  'purge-forgotten': 6,
+  'purge-forgotten': 22,
   'purge-stops': 1,
   'apply-twice': 2,
   'session-expiry-by-local-clock': 2,
