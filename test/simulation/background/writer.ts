@@ -5,9 +5,9 @@ import { Client } from '../../../src/client/client.ts';
 import type { ClientOptions } from '../../../src/client/types.ts';
 import type { Violation } from '../../checkers/history.ts';
 
-export const HOOKED_GROUP = 'hooked';
 export const SUBSCRIBER = 'joe';
 export const COMMAND = 'echo';
+const HOOKED_GROUP = 'hooked';
 const WRITER = 'ida';
 const PASSWORD = 'secret';
 const RECEIVER = 'https://receiver.example.org/';
