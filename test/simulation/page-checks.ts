@@ -79,9 +79,7 @@ async function* comparisonsOf(page: PageUser, own: readonly PageUser[]): AsyncGe
       .map(({ name, others }) => [name, others?.read ?? 0])
       .sort();
   yield ['the progress of direct conversations', progressIn(known), progressIn(conversations)];
-  // Only an open conversation shows the failure, and opening one clears it.
-  const showsFailure = state.hasLoadFailed && state.openId !== null;
-  yield ['the state of its loads', [state.areThreadsLoaded, showsFailure], [true, false]];
+  yield ['the state of its loads', [state.areThreadsLoaded, state.hasLoadFailed], [true, false]];
   yield* compareDirectory(app);
   const visible = state.outbox.filter(({ to }) => known.some(({ name }) => name === to));
   yield ['the outbox', visible.filter((entry) => entry.state.kind !== 'refused'), []];

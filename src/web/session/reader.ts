@@ -132,7 +132,6 @@ export class Reader {
   /** Opens the conversation at its first unread message, or at the newest one. */
   async open(address: string): Promise<void> {
     this.leave();
-    this.messages.cancel();
     const known = findByAddress(this.#state.conversations, address) ?? newConversation(address);
     if (this.#state.isListLoaded && known.kind === 'group' && known.id.startsWith('to:')) {
       this.#options.onUnknownGroup(address);
@@ -151,6 +150,7 @@ export class Reader {
   }
 
   leave(): void {
+    this.messages.cancel();
     if (this.#state.isUnknownGroup) this.#update((state) => ({ ...state, isUnknownGroup: false }));
     const open = this.#openConversation;
     if (open === null) return;
@@ -239,6 +239,7 @@ export class Reader {
     if (openId === null || conversations.has(openId)) return;
     const named = openId.startsWith('to:') ? findByAddress(conversations, openId.slice(3)) : null;
     this.#update((state) => ({ ...state, openId: named?.id ?? null }));
+    if (named === null) this.messages.cancel();
   }
 
   #updateConversation(id: string, change: (known: Conversation) => Conversation): void {

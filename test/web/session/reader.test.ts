@@ -83,6 +83,23 @@ class ChatSession {
 
 const team = entry({ conversation: 'g:1', kind: 'group', name: '#team', others: null });
 
+t.test('reader: a load that fails after its conversation was closed is ignored', async (t) => {
+  for (const how of ['leave', 'list'] as const) {
+    const chat = new ChatSession();
+    chat.conversations = [team];
+    await chat.reader.list();
+    chat.messages = null;
+    const answer = chat.hold();
+    const opening = chat.reader.open('#team');
+    chat.answer = Promise.resolve();
+    chat.conversations = [];
+    await chat.reader[how]();
+    answer();
+    await opening;
+    t.same([chat.store.state.openId, chat.store.state.hasLoadFailed], [null, false], how);
+  }
+});
+
 t.test('reader: messages read while the list is loading stay read', async (t) => {
   const chat = new ChatSession();
   chat.conversations = [entry()];
