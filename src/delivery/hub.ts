@@ -210,7 +210,7 @@ export class Hub {
       case 'token-ended':
       case 'credential-changed':
         return;
-      // Clients see the new first message with their next request.
+      // No client is notified of these.
       case 'trimmed':
       case 'direct-deleted':
       case 'account-registered':

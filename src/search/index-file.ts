@@ -16,7 +16,7 @@ const unbounded = Number.MAX_SAFE_INTEGER;
 
 /**
  * Messages have no index by conversation: each transaction would rewrite a page of it for each conversation. `#trim` finds them by their
- * scopes instead. The empty table `unread` marks a file whose progress nobody has read yet.
+ * scopes instead. The empty table `is_new` exists until the progress of the file is first read.
  */
 const schema = `
   create table conversation(number integer primary key, id text not null unique,
@@ -24,7 +24,7 @@ const schema = `
   create table message(id integer primary key, conversation integer not null, sequence integer not null,
     sent integer not null);
   create table day(start integer primary key, first_id integer not null, last_id integer not null);
-  create table unread(unused integer);
+  create table is_new(unused integer);
   pragma user_version = ${format};
 `;
 
@@ -49,7 +49,7 @@ export class IndexFile {
   /** Of the conversations whose ids follow `after`, in their order. */
   readProgress(after = '', limit = unbounded): readonly (readonly [string, IndexProgress])[] {
     return this.#replaceIfDamaged(() => {
-      if (after === '') this.#database.exec('drop table if exists unread');
+      if (after === '') this.#database.exec('drop table if exists is_new');
       const rows = this.#database.all(
         'select number, id, first, sequence, revision from conversation where id > ? order by id limit ?',
         [after, limit],
@@ -64,7 +64,7 @@ export class IndexFile {
 
   write({ documents, progressById, gone, removed }: IndexBatch): void {
     this.#replaceIfDamaged(() => {
-      this.#refuseIfUnread();
+      this.#refuseIfNew();
       const database = this.#database;
       database.exec('begin immediate');
       try {
@@ -85,7 +85,7 @@ export class IndexFile {
   find(question: IndexQuestion): readonly Hit[] {
     const { before, period } = question;
     return this.#replaceIfDamaged(() => {
-      this.#refuseIfUnread();
+      this.#refuseIfNew();
       const [first, end] = period === undefined ? [0, unbounded] : this.#idsIn(period);
       return find(this.#database, question, [first, Math.min(end, before ?? end)]);
     });
@@ -95,8 +95,8 @@ export class IndexFile {
     this.#database.close();
   }
 
-  #refuseIfUnread(): void {
-    if (this.#database.get(`select 1 from sqlite_schema where name = 'unread'`) !== undefined)
+  #refuseIfNew(): void {
+    if (this.#database.get(`select 1 from sqlite_schema where name = 'is_new'`) !== undefined)
       throw new Error('the index is new, and its progress was not read yet');
   }
 

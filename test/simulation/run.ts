@@ -178,7 +178,7 @@ export class Run {
       this.watch.report({ kind: 'contradiction', text });
     }
     for (const actor of this.actors) actor.close();
-    this.background?.close();
+    await this.background?.close();
     return this.#report();
   }
 

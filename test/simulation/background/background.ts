@@ -35,7 +35,7 @@ export class Background {
   }
 
   /** Removes the temporary files. */
-  close(): void {
-    for (const index of this.#indexes.values()) index.remove();
+  async close(): Promise<void> {
+    for (const index of this.#indexes.values()) await index.remove();
   }
 }

@@ -2,7 +2,6 @@
 import { assert } from '../../../src/base/assert.ts';
 import type { ChatView } from '../../../src/chat/vocabulary/view.ts';
 import type { HistoryReader } from '../../../src/gateway/reads/history.ts';
-import type { MessageEntry } from '../../../src/protocol/requests.ts';
 import type { Violation } from '../../checkers/history.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
 import type { Tally } from '../tally.ts';
@@ -30,21 +29,18 @@ export async function checkBackground(run: RecoveredRun): Promise<readonly Viola
   const isIndexed = (): boolean => cluster.nodes.every(({ tasks }) => tasks?.search.missing === 0);
   await world.run(world.nowMs + INDEXING_MS, isIndexed);
   await world.run(world.nowMs + REMAINDER_MS);
-  // A late removal may have replaced a node.
+  // A delayed change of members may have wiped a node meanwhile.
   await world.run(world.nowMs + INDEXING_MS, isIndexed);
   if (writer?.isDone !== true) return [{ kind: 'not-live', text: 'the writer gets no answer' }];
   if (!isIndexed()) return [{ kind: 'not-live', text: 'a search index does not catch up' }];
   const { chat, service } = cluster.leader ?? {};
   assert(chat != null && service != null, 'a node leads');
-  const reading = readMessages(chat, service.history);
-  await world.run(world.nowMs + REMAINDER_MS, () => reading.open === 0);
-  assert(reading.open === 0, 'the leader reads its messages');
-  const { messages } = reading;
-  const inIndexes = cluster.machines.flatMap(({ node, disk }) =>
-    [...compareIndex(background.indexOn(disk).file, messages)].map(
-      (text) => `the index of node ${node} ${text}`,
-    ),
-  );
+  const messages = await readMessages(world, chat, service.history);
+  const inIndexes: string[] = [];
+  for (const { node, disk } of cluster.machines) {
+    for await (const text of compareIndex(background.indexOn(disk), messages))
+      inIndexes.push(`the index of node ${node} ${text}`);
+  }
   const atReceivers = [
     ...compareHooks(chat, messages, receivers),
     ...compareNotifications(chat, messages, receivers),
@@ -58,18 +54,17 @@ export async function checkBackground(run: RecoveredRun): Promise<readonly Viola
   ];
 }
 
-/** Fills the result while the world runs. A read that fails stays open. */
-function readMessages(chat: ChatView, history: HistoryReader): { open: number; readonly messages: Messages } {
-  const reading = { open: 0, messages: new Map<string, readonly MessageEntry[]>() };
-  for (const id of chat.conversationIds()) {
+async function readMessages(world: World, chat: ChatView, history: HistoryReader): Promise<Messages> {
+  const reads = [...chat.conversationIds()].map(async (id) => {
     const { firstSequence: first = 1, lastSequence: last = 0 } = chat.conversation(id) ?? {};
     const sequences = Array.from({ length: last - first + 1 }, (_, at) => first + at);
-    const keep = (messages: readonly MessageEntry[]): void => {
-      reading.messages.set(id, messages);
-      reading.open--;
-    };
-    reading.open++;
-    history.pick(id, sequences).then(keep, () => undefined);
-  }
-  return reading;
+    return [id, await history.pick(id, sequences)] as const;
+  });
+  let isDone = false;
+  void Promise.allSettled(reads).then(() => {
+    isDone = true;
+  });
+  await world.run(world.nowMs + REMAINDER_MS, () => isDone);
+  assert(isDone, 'the leader reads its messages');
+  return new Map(await Promise.all(reads));
 }

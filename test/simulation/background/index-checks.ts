@@ -1,6 +1,6 @@
 /** Compares an index with the messages of its node. */
 import type { MessageEntry } from '../../../src/protocol/requests.ts';
-import type { IndexFile } from '../../../src/search/index-file.ts';
+import type { SearchIndex } from '../../../src/search/ports.ts';
 import { scopesOf } from '../../../src/search/scopes.ts';
 import { readWords } from '../../../src/search/words.ts';
 
@@ -8,8 +8,8 @@ import { readWords } from '../../../src/search/words.ts';
 export type Messages = ReadonlyMap<string, readonly MessageEntry[]>;
 
 /** Describes the differences. */
-export function* compareIndex(index: IndexFile, messages: Messages): Generator<string> {
-  for (const [conversation] of index.readProgress())
+export async function* compareIndex(index: SearchIndex, messages: Messages): AsyncGenerator<string> {
+  for (const [conversation] of await index.readProgress())
     if (!messages.has(conversation)) yield `has ${conversation}, which is deleted`;
   for (const [conversation, all] of messages) {
     const question = {
@@ -19,13 +19,13 @@ export function* compareIndex(index: IndexFile, messages: Messages): Generator<s
       before: null,
       limit: Infinity,
     };
-    const find = (typed: string): ReadonlySet<number> =>
-      new Set(index.find({ ...question, words: readWords(typed) }).map(({ sequence }) => sequence));
+    const find = async (typed: string): Promise<ReadonlySet<number>> =>
+      new Set((await index.find({ ...question, words: readWords(typed) })).map(({ sequence }) => sequence));
     const kept = all.filter(({ deleted }) => deleted !== true);
-    for (const sequence of find('').difference(new Set(kept.map((message) => message.sequence))))
+    for (const sequence of (await find('')).difference(new Set(kept.map((message) => message.sequence))))
       yield `has message ${sequence} of ${conversation}, which is deleted or expired`;
     for (const { sequence, text, file } of kept) {
-      if (!find(`"${file?.name ?? text}"`).has(sequence))
+      if (!(await find(`"${file?.name ?? text}"`)).has(sequence))
         yield `does not find message ${sequence} of ${conversation} by its text`;
     }
   }

@@ -1,29 +1,23 @@
-/** The port of the search index on a real `IndexFile`. Its calls are synchronous, so runs stay deterministic. */
+/** A real search index with delays and faults. Its file is read and written synchronously, so runs stay deterministic. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Clock } from '../../../src/base/clock.ts';
 import { CodedError } from '../../../src/base/errors.ts';
 import type { Random } from '../../../src/base/prng.ts';
-import { IndexFile } from '../../../src/search/index-file.ts';
 import type { SearchIndex } from '../../../src/search/ports.ts';
-import { ProgressTable } from '../../../src/search/progress-table.ts';
+import { LocalIndex } from '../../search/support/index.ts';
 
 /** The index on one disk. It outlives processes. */
-export class StoredIndex {
-  readonly #root = mkdtempSync(join(tmpdir(), 'conclave-simulated-index-'));
-  #file: IndexFile | null = null;
-
-  get file(): IndexFile {
-    this.#file ??= new IndexFile(join(this.#root, 'index.db'));
-    return this.#file;
+export class StoredIndex extends LocalIndex {
+  constructor() {
+    super(join(mkdtempSync(join(tmpdir(), 'conclave-simulated-index-')), 'index.db'));
   }
 
   /** The next call finds an empty index, as after damage. */
-  remove(): void {
-    this.#file?.close();
-    this.#file = null;
-    rmSync(this.#root, { recursive: true, force: true });
+  async remove(): Promise<void> {
+    await this.stop();
+    rmSync(dirname(this.path), { recursive: true, force: true });
   }
 }
 
@@ -38,18 +32,18 @@ export interface IndexPlace {
 export function simulatedIndex({ stored, clock, random, hasFaults }: IndexPlace): SearchIndex {
   const happens = (oneIn: number): boolean => hasFaults() && random.below(oneIn) === 0;
   let previous: Promise<unknown> = Promise.resolve();
-  const work = async <Value>(action: (file: IndexFile) => Value): Promise<Value> => {
+  const work = async <Value>(action: () => Promise<Value>): Promise<Value> => {
     const delay = () =>
       new Promise<void>((resolve) => clock.after(random.below(happens(40) ? 3_000 : 20), resolve));
     await delay();
-    if (happens(200)) stored.remove();
+    if (happens(200)) await stored.remove();
     if (happens(60)) throw new Error('the process ended before the request');
-    const value = action(stored.file);
+    const value = await action();
     await delay();
     if (happens(60)) throw new Error('the process ended before its answer');
     return value;
   };
-  const request = <Value>(action: (file: IndexFile) => Value): Promise<Value> => {
+  const request = <Value>(action: () => Promise<Value>): Promise<Value> => {
     const answer = previous.then(() => work(action));
     previous = answer.catch(() => undefined);
     return answer.catch((cause: unknown) => {
@@ -57,14 +51,9 @@ export function simulatedIndex({ stored, clock, random, hasFaults }: IndexPlace)
     });
   };
   return {
-    readProgress: () =>
-      request((file) => {
-        const table = new ProgressTable();
-        for (const [id, progress] of file.readProgress()) table.set(id, progress);
-        return table;
-      }),
-    write: (batch) => request((file) => file.write(batch)),
-    find: (question) => request((file) => file.find(question)),
+    readProgress: () => request(() => stored.readProgress()),
+    write: (batch) => request(() => stored.write(batch)),
+    find: (question) => request(() => stored.find(question)),
     stop: () => Promise.resolve(),
   };
 }

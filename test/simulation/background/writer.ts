@@ -36,7 +36,7 @@ export class Writer {
 
   async run(goesOn: () => boolean): Promise<void> {
     await this.#prepare();
-    // Changes then fall into the transactions that searches cause.
+    // In parallel, so that messages change while they are being indexed for a search.
     await Promise.all([
       this.#repeat(goesOn, [this.#write, this.#write, this.#edit, this.#delete, this.#mention]),
       this.#repeat(goesOn, [this.#searchOlder]),
