@@ -320,6 +320,15 @@ export function isUnreadEstimated({ unread, read, lastSequence, window }: Conver
   return unread > 0 && loaded.length < lastSequence - read;
 }
 
+/** Whether the merge of these entries has left such a count, because one of them lacks a read mark or a message that the page has. */
+export function hasMergeEstimated(merged: Conversations, entries: readonly ConversationEntry[]): boolean {
+  return entries.some(({ conversation, read, lastSequence }) => {
+    const known = merged.get(conversation);
+    if (known === undefined) return false;
+    return (known.read > read || known.lastSequence > lastSequence) && isUnreadEstimated(known);
+  });
+}
+
 /** `newest`: the last messages, loaded for the list. */
 export function applyPreview(conversation: Conversation, newest: MessageWindow): Conversation {
   return { ...conversation, window: markIncomplete(newest, conversation.lastSequence) };

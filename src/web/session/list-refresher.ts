@@ -28,7 +28,7 @@ export interface ListRefresherOptions extends Pick<SessionPorts, 'clock' | 'rand
   readonly client: Pick<Client, 'ask' | 'crowd'>;
   readonly events: Pick<ReloadEvents, 'onEvent'>;
   readonly store: Store<AppState>;
-  readonly reader: Pick<Reader, 'list' | 'refresh' | 'awaitedGroup'>;
+  readonly reader: Pick<Reader, 'list' | 'refresh' | 'awaitedGroup' | 'hasEstimatedCounts'>;
 }
 
 export class ListRefresher {
@@ -69,7 +69,8 @@ export class ListRefresher {
     }
     this.#refreshes += 1;
     const isCheap = client.crowd === 0 && store.state.conversations.size < longListConversations;
-    if (isCheap || !store.state.isListLoaded || this.#refreshes % refreshesPerList === 0) reader.refresh();
+    const isNeeded = !store.state.isListLoaded || reader.hasEstimatedCounts;
+    if (isCheap || isNeeded || this.#refreshes % refreshesPerList === 0) reader.refresh();
     else if (reader.awaitedGroup !== null) this.#reloadProgress(reader.awaitedGroup);
   }
 

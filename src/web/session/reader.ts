@@ -14,6 +14,7 @@ import {
   type Conversation,
   findByAddress,
   findRenamedGroups,
+  hasMergeEstimated,
   haveMessagesExpired,
   isUnreadEstimated,
   isWrittenBy,
@@ -69,6 +70,7 @@ export class Reader {
   readonly messages: MessageLoader;
   readonly #list = new Reloader(() => this.#loadList());
   #isFirstList = true;
+  #hasEstimatedCounts = false;
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -86,6 +88,11 @@ export class Reader {
     const { conversations, isListLoaded } = this.#state;
     const isUnread = [...conversations.values()].some(({ unread }) => unread > 0);
     if (this.marks.isVisible && (isUnread || this.awaitedGroup !== null || !isListLoaded)) void this.list();
+  }
+
+  /** An unread count may be too high, and only a list corrects it. */
+  get hasEstimatedCounts(): boolean {
+    return this.#hasEstimatedCounts;
   }
 
   /** Id of the visible group, if the status of a message in it can still change. No event reports that. */
@@ -110,6 +117,7 @@ export class Reader {
     if (this.#isFirstList) this.marks.repeat(conversations);
     this.#isFirstList = false;
     const after = mergeList(before, conversations);
+    this.#hasEstimatedCounts = hasMergeEstimated(after, conversations);
     const renames = findRenamedGroups(before, after);
     if (renames.size > 0) this.#options.onRenamed(renames);
     const unlisted = withoutListed(this.#state.outbox, after);
@@ -198,8 +206,9 @@ export class Reader {
     const isNew = sequence > (this.#state.conversations.get(id)?.read ?? 0);
     this.marks.update((state) => changeConversation(state, id, (known) => applyReadMark(known, sequence)));
     const marked = this.#state.conversations.get(id);
-    // On a crowded node, the next periodic list comes minutes later.
-    if (isNew && marked !== undefined && isUnreadEstimated(marked)) this.refresh();
+    if (!isNew || marked === undefined || !isUnreadEstimated(marked)) return;
+    this.#hasEstimatedCounts = true;
+    this.refresh();
   }
 
   #received(event: ClientEvent): void {

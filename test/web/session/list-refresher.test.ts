@@ -21,6 +21,7 @@ function openPage({
   isOld = false,
   isRead = false,
   directs = 0,
+  hasEstimatedCounts = false,
   awaitedGroup = null as string | null,
 }) {
   const asked: string[] = [];
@@ -52,7 +53,7 @@ function openPage({
     store,
     clock,
     random: seededRandom(1),
-    reader: { list, refresh: isRead ? () => undefined : list, awaitedGroup },
+    reader: { list, refresh: isRead ? () => undefined : list, awaitedGroup, hasEstimatedCounts },
   }).start();
   const tell = async (event: object) => {
     for (const listener of listeners) listener({ ev: 'group', conversation: 'g:1', ...event } as ClientEvent);
@@ -79,6 +80,7 @@ t.test(
     for (const [options, expected] of [
       [{}, Array(refreshesPerList).fill('list')],
       [{ crowd: 1 }, ['list']],
+      [{ crowd: 1, hasEstimatedCounts: true }, Array(refreshesPerList).fill('list')],
       [{ directs: longListConversations }, ['list']],
       [{ crowd: 1, awaitedGroup: 'g:1' }, [...Array(refreshesPerList - 1).fill('g:1'), 'list']],
     ] as const) {
