@@ -76,41 +76,45 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     await delay(count + settleMs);
     await warmUp(crowd, plan.warmUpMs);
     const chat = await measureChat(crowd, pid, plan.seconds);
-    const [notices] = await Promise.all([
-      measureNotices(crowd, pid, plan.seconds, count),
-      comeAndGo(cluster, people.slice(count, count + plan.seconds)),
-    ]);
-    // Keeps late deliveries of this phase out of the failover's figures.
-    await delay(settleMs);
-    const leader = await cluster.leader();
-    const peopleOnLeader = await crowd.countOn(leader.id);
-    const electionsBeforeKill = leader.term - term;
-    const figures = {
+    const calm = {
       people: count,
-      peopleOnLeader,
       writers: count / groupMembers,
       keyExchange: browserKeyExchange,
       connectCpuMsPerClient,
       idleKibPerClient,
       idleNodeCpuPercent,
       ...chat,
+    };
+    const [notices] = await Promise.all([
+      measureNotices(crowd, pid, plan.seconds, count),
+      comeAndGo(cluster, people.slice(count, count + plan.seconds)),
+    ]).catch((cause: Error) => failWith(calm, crowd, cause));
+    // Keeps late deliveries of this phase out of the failover's figures.
+    await delay(settleMs);
+    const leader = await cluster.leader();
+    const figures = {
+      ...calm,
       ...notices,
+      peopleOnLeader: await crowd.countOn(leader.id),
       reconnectsBeforeKill: sumOf(await crowd.ask({ kind: 'report' }), 'reconnects'),
       standbysBeforeKill: standbysOf(await crowd.ask({ kind: 'report' })),
-      electionsBeforeKill,
+      electionsBeforeKill: leader.term - term,
     };
     console.error(`measuring the return after ${plan.signal}`);
     // The crowd stays on its node, also if that no longer leads.
-    const failover = await measureFailover(cluster, crowd, id, leader.term, plan).catch(
-      async (cause: Error) => {
-        const peopleWithoutNode = await crowd.countOn(0);
-        throw new Error(`${formatFacts({ ...figures, peopleWithoutNode })}\n${cause.message}`, { cause });
-      },
+    const failover = await measureFailover(cluster, crowd, id, leader.term, plan).catch((cause: Error) =>
+      failWith(figures, crowd, cause),
     );
     return { ...figures, ...failover };
   } finally {
     crowd.close();
   }
+}
+
+/** Reports the figures of the earlier phases with the error. */
+async function failWith(figures: object, crowd: Crowd, cause: Error): Promise<never> {
+  const peopleWithoutNode = await crowd.countOn(0);
+  throw new Error(`${formatFacts({ ...figures, peopleWithoutNode })}\n${cause.message}`, { cause });
 }
 
 /** Discards the latencies as they come: one large report would pause the clients just before the measurement. */
