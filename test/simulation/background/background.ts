@@ -34,6 +34,11 @@ export class Background {
     return this.#indexes.getOrInsertComputed(disk, () => new StoredIndex());
   }
 
+  /** Of all indexes so far. */
+  get transactions(): number {
+    return this.#indexes.values().reduce((sum, { batches }) => sum + batches.length, 0);
+  }
+
   /** Removes the temporary files. */
   async close(): Promise<void> {
     for (const index of this.#indexes.values()) await index.remove();

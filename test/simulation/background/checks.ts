@@ -19,8 +19,10 @@ interface RecoveredRun {
 
 /** Longer than a node waits before it begins to index. */
 const INDEXING_MS = 200_000;
-/** For the last retries, and for removals, which do not count as missing. */
+/** For the last retries. */
 const REMAINDER_MS = 30_000;
+/** Longer than the pause between two transactions of an index. */
+const QUIET_MS = 2_000;
 
 export async function checkBackground(run: RecoveredRun): Promise<readonly Violation[]> {
   const { world, cluster, background, happened } = run;
@@ -31,8 +33,9 @@ export async function checkBackground(run: RecoveredRun): Promise<readonly Viola
   await world.run(world.nowMs + REMAINDER_MS);
   // A delayed change of members may have wiped a node meanwhile.
   await world.run(world.nowMs + INDEXING_MS, isIndexed);
+  const isQuiet = await awaitRemovals(world, background);
   if (writer?.isDone !== true) return [{ kind: 'not-live', text: 'the writer gets no answer' }];
-  if (!isIndexed()) return [{ kind: 'not-live', text: 'a search index does not catch up' }];
+  if (!isIndexed() || !isQuiet) return [{ kind: 'not-live', text: 'a search index does not catch up' }];
   const { chat, service } = cluster.leader ?? {};
   assert(chat != null && service != null, 'a node leads');
   const messages = await readMessages(world, chat, service.history);
@@ -52,6 +55,17 @@ export async function checkBackground(run: RecoveredRun): Promise<readonly Viola
     ...inIndexes.map((text) => ({ kind: 'wrong-search', text }) as const),
     ...atReceivers.map((text) => ({ kind: 'wrong-delivery', text }) as const),
   ];
+}
+
+/** Removals do not count as missing. False if an index is still being written at the end. */
+async function awaitRemovals(world: World, background: Background): Promise<boolean> {
+  const endMs = world.nowMs + INDEXING_MS;
+  while (world.nowMs < endMs) {
+    const before = background.transactions;
+    await world.run(world.nowMs + QUIET_MS);
+    if (background.transactions === before) return true;
+  }
+  return false;
 }
 
 async function readMessages(world: World, chat: ChatView, history: HistoryReader): Promise<Messages> {
