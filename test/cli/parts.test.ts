@@ -19,8 +19,8 @@ import { decideAfter } from '../../src/cli/program/restart-policy.ts';
 import { FailoverNotices } from '../../src/cli/terminal/failover-notices.ts';
 import { runPipeMode } from '../../src/cli/terminal/pipe-mode.ts';
 import { wantsColour } from '../../src/cli/terminal/screen.ts';
-import { Client } from '../../src/client/client.ts';
-import { countingSecrets, FakeCluster } from '../client/fake-cluster.ts';
+import { FakeCluster } from '../client/fake-cluster.ts';
+import { clientOf } from '../client/world.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
 
 const program: Program = {
@@ -120,15 +120,7 @@ async function pipe(
   const cluster = new FakeCluster(clock);
   cluster.accounts.set('ann', 'pw').set('bob', 'pw');
   prepare(cluster);
-  const client = new Client({
-    nodes: cluster.addresses,
-    clock,
-    random: seededRandom(3),
-    dialer: cluster,
-    secrets: countingSecrets(),
-    giveUpMs: 1_000,
-    readGiveUpMs: 1_000,
-  });
+  const client = clientOf(clock, cluster, { random: seededRandom(3), giveUpMs: 1_000, readGiveUpMs: 1_000 });
   const lines: string[] = [];
   const show = (more: readonly string[]): void => {
     lines.push(...more);

@@ -1,9 +1,8 @@
 import t, { type Test } from 'tap';
-import { seededRandom } from '../../src/base/prng.ts';
-import { Client } from '../../src/client/client.ts';
 import { maxPostponements, timings } from '../../src/client/timings.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
-import { countingSecrets, FakeCluster } from './fake-cluster.ts';
+import { FakeCluster } from './fake-cluster.ts';
+import { clientOf } from './world.ts';
 
 const connections = 1_000;
 const { pause, spread } = timings.perConnectionMs;
@@ -15,11 +14,7 @@ async function open(t: Test, delayMs = 0) {
   const clock = new VirtualClock();
   const cluster = new FakeCluster(clock, 2);
   const network = { delayMs, isBusy: false };
-  const client = new Client({
-    nodes: cluster.addresses,
-    clock,
-    random: seededRandom(7),
-    secrets: countingSecrets(),
+  const client = clientOf(clock, cluster, {
     dialer: {
       dial: (address, listener) =>
         cluster.dial(address, {

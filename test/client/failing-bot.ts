@@ -2,10 +2,9 @@
  * A bot whose handlers throw. On exit, it prints the messages received, the uncaught errors and its cursor. With the argument `listens`, it
  * continues after uncaught errors.
  */
-import { seededRandom } from '../../src/base/prng.ts';
-import { Client } from '../../src/client/client.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
-import { countingSecrets, FakeCluster } from './fake-cluster.ts';
+import { FakeCluster } from './fake-cluster.ts';
+import { clientOf } from './world.ts';
 
 const errors: string[] = [];
 const got: string[] = [];
@@ -18,14 +17,7 @@ function failAt(place: string, failing: string): void {
   if (place === failing) throw new Error(place);
 }
 
-const client = new Client({
-  nodes: cluster.addresses,
-  clock,
-  random: seededRandom(7),
-  dialer: cluster,
-  secrets: countingSecrets(),
-  onStatus: ({ kind }) => failAt(kind, listens ? 'connected' : ''),
-});
+const client = clientOf(clock, cluster, { onStatus: ({ kind }) => failAt(kind, listens ? 'connected' : '') });
 client.onEvent(({ ev }) => failAt(ev, 'typing'));
 
 if (listens) process.on('uncaughtException', ({ message }) => errors.push(message));

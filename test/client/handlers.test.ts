@@ -2,11 +2,10 @@
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
-import { seededRandom } from '../../src/base/prng.ts';
-import { Client } from '../../src/client/client.ts';
 import { maxQueuedEvents } from '../../src/client/inbox.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
-import { countingSecrets, FakeCluster } from './fake-cluster.ts';
+import { FakeCluster } from './fake-cluster.ts';
+import { clientOf } from './world.ts';
 
 async function bot(...args: string[]) {
   const program = fileURLToPath(new URL('failing-bot.ts', import.meta.url));
@@ -47,13 +46,7 @@ async function loggedIn(knowsUnsubscribe = false) {
   const cluster = new FakeCluster(clock);
   cluster.knowsUnsubscribe = knowsUnsubscribe;
   cluster.accounts.set('ann', 'pw').set('bob', 'pw');
-  const client = new Client({
-    nodes: cluster.addresses,
-    clock,
-    random: seededRandom(7),
-    dialer: cluster,
-    secrets: countingSecrets(),
-  });
+  const client = clientOf(clock, cluster);
   for (const text of ['one', 'two', 'three']) cluster.post('bob', 'ann', text);
   void client.login('ann', 'pw');
   await clock.advance(200);

@@ -4,7 +4,7 @@ import { seededRandom } from '../../src/base/prng.ts';
 import { Client } from '../../src/client/client.ts';
 import type { Reply } from '../../src/protocol/requests.ts';
 import { countingSecrets } from './fake-cluster.ts';
-import { changesHeard, loggedIn, receipts, restartClient, within, world } from './world.ts';
+import { changesHeard, clientOf, loggedIn, receipts, restartClient, within, world } from './world.ts';
 
 t.test(
   'client: a token login is repeated after temporary refusals, and given up if the token is invalid',
@@ -175,15 +175,7 @@ t.test('client: a restarted program resumes its session, its request numbers and
   await first.client.close();
   cluster.post('bob', 'ann', 'missed');
   const got: string[] = [];
-  const second = new Client({
-    nodes: cluster.addresses,
-    clock,
-    random: seededRandom(1),
-    dialer: cluster,
-    secrets: countingSecrets(),
-    session,
-    after: cursor,
-  });
+  const second = clientOf(clock, cluster, { random: seededRandom(1), session, after: cursor });
   second.onMessage(({ text }) => {
     got.push(text);
   });

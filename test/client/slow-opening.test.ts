@@ -1,11 +1,12 @@
 /** Connections that open slowly, as TLS handshakes do on a busy machine, or never. */
 import t from 'tap';
 import { seededRandom } from '../../src/base/prng.ts';
-import { Client } from '../../src/client/client.ts';
+import type { Client } from '../../src/client/client.ts';
 import type { Dialer } from '../../src/client/ports.ts';
 import { timings } from '../../src/client/timings.ts';
 import { VirtualClock } from '../harness/virtual-clock.ts';
-import { countingSecrets, FakeCluster } from './fake-cluster.ts';
+import { FakeCluster } from './fake-cluster.ts';
+import { clientOf } from './world.ts';
 
 interface World {
   readonly clock: VirtualClock;
@@ -29,14 +30,7 @@ function world(slowMs: number, openMs: number | undefined): World {
   };
   const random = seededRandom(7);
   const kinds: string[] = [];
-  const client = new Client({
-    nodes: cluster.addresses,
-    clock,
-    random,
-    dialer,
-    secrets: countingSecrets(),
-    onStatus: ({ kind }) => kinds.push(kind),
-  });
+  const client = clientOf(clock, cluster, { random, dialer, onStatus: ({ kind }) => kinds.push(kind) });
   return { clock, cluster, client, kinds };
 }
 

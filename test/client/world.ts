@@ -1,3 +1,4 @@
+/** A client with an in-memory cluster and a virtual clock, so that each fault happens at an exact time. */
 import { seededRandom } from '../../src/base/prng.ts';
 import { Client } from '../../src/client/client.ts';
 import type { Status } from '../../src/client/status.ts';
@@ -16,20 +17,21 @@ interface World {
   kinds(): string[];
 }
 
+export function clientOf(
+  clock: VirtualClock,
+  cluster: FakeCluster,
+  options: Partial<ClientOptions> = {},
+): Client {
+  const ports = { clock, random: seededRandom(7), dialer: cluster, secrets: countingSecrets() };
+  return new Client({ nodes: cluster.addresses, ...ports, ...options });
+}
+
 export function world(options: Partial<ClientOptions> = {}, nodes = 3): World {
   const clock = new VirtualClock();
   const cluster = new FakeCluster(clock, nodes);
   const statuses: Status[] = [];
   const got: string[] = [];
-  const client = new Client({
-    nodes: cluster.addresses,
-    clock,
-    random: seededRandom(7),
-    dialer: cluster,
-    secrets: countingSecrets(),
-    onStatus: (status) => statuses.push(status),
-    ...options,
-  });
+  const client = clientOf(clock, cluster, { onStatus: (status) => statuses.push(status), ...options });
   client.onMessage((message) => {
     got.push(message.text);
   });
@@ -66,14 +68,7 @@ export async function restartClient({
   const { session } = client;
   await client.close();
   const random = seededRandom(8);
-  return new Client({
-    nodes: cluster.addresses,
-    clock,
-    random,
-    dialer: cluster,
-    secrets: countingSecrets(),
-    session,
-  });
+  return clientOf(clock, cluster, { random, session });
 }
 
 export function receipts(replies: readonly Reply[]): number {
