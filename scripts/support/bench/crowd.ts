@@ -76,7 +76,7 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     await delay(count + settleMs);
     await warmUp(crowd, plan.warmUpMs);
     const chat = await measureChat(crowd, pid, plan.seconds);
-    const calm = {
+    const chatFigures = {
       people: count,
       writers: count / groupMembers,
       keyExchange: browserKeyExchange,
@@ -88,12 +88,12 @@ export async function measureCrowd(cluster: RealCluster, plan: CrowdPlan) {
     const [notices] = await Promise.all([
       measureNotices(crowd, pid, plan.seconds, count),
       comeAndGo(cluster, people.slice(count, count + plan.seconds)),
-    ]).catch((cause: Error) => failWith(calm, crowd, cause));
+    ]).catch((cause: Error) => failWith(chatFigures, crowd, cause));
     // Keeps late deliveries of this phase out of the failover's figures.
     await delay(settleMs);
     const leader = await cluster.leader();
     const figures = {
-      ...calm,
+      ...chatFigures,
       ...notices,
       peopleOnLeader: await crowd.countOn(leader.id),
       reconnectsBeforeKill: sumOf(await crowd.ask({ kind: 'report' }), 'reconnects'),

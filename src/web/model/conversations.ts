@@ -320,8 +320,8 @@ export function isUnreadEstimated({ unread, read, lastSequence, window }: Conver
   return unread > 0 && loaded.length < lastSequence - read;
 }
 
-/** Whether the merge of these entries has left such a count, because one of them lacks a read mark or a message that the page has. */
-export function hasMergeEstimated(merged: Conversations, entries: readonly ConversationEntry[]): boolean {
+/** Whether an unread count is still an estimate after `mergeList`, because its entry lacks a read mark or a message that the page has. */
+export function hasEstimateAfterMerge(merged: Conversations, entries: readonly ConversationEntry[]): boolean {
   return entries.some(({ conversation, read, lastSequence }) => {
     const known = merged.get(conversation);
     if (known === undefined) return false;

@@ -14,7 +14,7 @@ import {
   type Conversation,
   findByAddress,
   findRenamedGroups,
-  hasMergeEstimated,
+  hasEstimateAfterMerge,
   haveMessagesExpired,
   isUnreadEstimated,
   isWrittenBy,
@@ -117,7 +117,7 @@ export class Reader {
     if (this.#isFirstList) this.marks.repeat(conversations);
     this.#isFirstList = false;
     const after = mergeList(before, conversations);
-    this.#hasEstimatedCounts = hasMergeEstimated(after, conversations);
+    this.#hasEstimatedCounts = hasEstimateAfterMerge(after, conversations);
     const renames = findRenamedGroups(before, after);
     if (renames.size > 0) this.#options.onRenamed(renames);
     const unlisted = withoutListed(this.#state.outbox, after);
