@@ -1,8 +1,9 @@
 import t from 'tap';
 import { limits } from '../../src/base/limits.ts';
 import { makeMessage } from '../../src/raft/index.ts';
-import { decodeFrame, encodeFrame, type PeerFrame } from '../../src/replication/formats/peer-frames.ts';
+import { decodeFrame, encodeFrame } from '../../src/replication/formats/peer-frames.ts';
 import type { Outcome } from '../../src/replication/ports/engine.ts';
+import { countFrames } from './support/count-frames.ts';
 import { command, numbered, proposeAll } from './support/proposals.ts';
 import { TestCluster, type TestNode } from './support/test-cluster.ts';
 import type { ToyResult } from './support/toy-machine.ts';
@@ -11,15 +12,6 @@ function kindsOf(outcomes: readonly Outcome<ToyResult>[]): Record<string, number
   const counts: Record<string, number> = {};
   for (const { kind } of outcomes) counts[kind] = (counts[kind] ?? 0) + 1;
   return counts;
-}
-
-function countFrames(cluster: TestCluster, kind: PeerFrame['kind']): { readonly count: number } {
-  const counted = { count: 0 };
-  cluster.network.filter = (_from, _to, _lane, frame) => {
-    if (decodeFrame(frame)?.kind === kind) counted.count++;
-    return true;
-  };
-  return counted;
 }
 
 t.test('engine: three empty nodes form one cluster, and every node accepts proposals', async (t) => {

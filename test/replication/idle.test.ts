@@ -1,17 +1,8 @@
 /** A cluster that nobody uses sends few heartbeats, and serves the next request as fast as ever. */
 import t from 'tap';
-import { decodeFrame } from '../../src/replication/formats/peer-frames.ts';
 import { formats } from '../../src/replication/formats/versions.ts';
+import { countFrames } from './support/count-frames.ts';
 import { TestCluster } from './support/test-cluster.ts';
-
-function countFrames(cluster: TestCluster): { count: number } {
-  const counted = { count: 0 };
-  cluster.network.filter = (_from, _to, _lane, frame) => {
-    if (decodeFrame(frame)?.kind === 'raft') counted.count++;
-    return true;
-  };
-  return counted;
-}
 
 async function idleCluster(seed = 1): Promise<TestCluster> {
   const cluster = await TestCluster.led(3, {}, seed);
@@ -25,7 +16,7 @@ t.test(
   async (t) => {
     const cluster = await idleCluster();
     const { term } = cluster.led.engine.status();
-    const frames = countFrames(cluster);
+    const frames = countFrames(cluster, 'raft');
     await cluster.clock.advance(60_000);
     t.ok(frames.count <= 4 * 62, `${frames.count} frames in a minute between three nodes`);
     t.ok(frames.count >= 4 * 55, 'heartbeats and their answers go on');
@@ -98,7 +89,7 @@ t.test('idle: beside nodes of a version without it, heartbeats stay frequent', a
   await cluster.until('a leader', () => cluster.leader !== null);
   await cluster.clock.advance(10_000);
   const { term } = cluster.led.engine.status();
-  const frames = countFrames(cluster);
+  const frames = countFrames(cluster, 'raft');
   await cluster.clock.advance(10_000);
   t.ok(frames.count > 500, `${frames.count} frames in ten seconds`);
   t.equal(cluster.led.engine.status().term, term);

@@ -1,17 +1,10 @@
 import t, { type Test } from 'tap';
 import { encodeFrame } from '../../../src/replication/formats/peer-frames.ts';
 import type { ChangeOutcome, MemberChange, MemberStatus } from '../../../src/replication/ports/engine.ts';
+import { fillInBatches } from '../support/proposals.ts';
 import { TestCluster, type TestNode } from '../support/test-cluster.ts';
 
 const small = { compaction: { entries: 200, bytes: 1_000_000, keepEntries: 20 } };
-
-async function fill(cluster: TestCluster, id: number, prefix: string, count: number): Promise<void> {
-  for (let at = 0; at < count; at += 50) {
-    const batch = Array.from({ length: Math.min(50, count - at) }, (_, i) => `${prefix}${at + i}`);
-    const { engine } = cluster.node(id);
-    await cluster.finish(Promise.all(batch.map((text) => engine.propose(Buffer.from(text)))));
-  }
-}
 
 function change(cluster: TestCluster, on: number, wish: MemberChange): Promise<ChangeOutcome> {
   return cluster.finish(cluster.node(on).engine.changeMembers(wish));
@@ -56,7 +49,7 @@ t.test(
   'members: an unlisted node connects, is added through any node, catches up and becomes a voter',
   async (t) => {
     const cluster = await TestCluster.led(3, small);
-    await fill(cluster, cluster.led.id, 'a', 700);
+    await fillInBatches(cluster, cluster.led.id, 'a', 700);
     const node = await cluster.start(4);
     await cluster.until(
       'the node is connected as an observer',
@@ -209,7 +202,7 @@ t.test(
 
 t.test('members: a node with a new disk replaces its lost disk and gets its vote back', async (t) => {
   const cluster = await TestCluster.led(3, small);
-  await fill(cluster, cluster.led.id, 'a', 600);
+  await fillInBatches(cluster, cluster.led.id, 'a', 600);
   const victim = cluster.followers[0]?.id ?? 0;
   cluster.crash(victim);
   cluster.wipe(victim);
@@ -248,7 +241,7 @@ t.test(
     t.equal((await change(cluster, 1, add(4))).kind, 'done');
     await untilVoter(cluster, 4);
     t.equal((await cluster.finish(cluster.node(1).engine.transferLeader(4))).kind, 'done');
-    await fill(cluster, 4, 'a', 600);
+    await fillInBatches(cluster, 4, 'a', 600);
     // Its file does not list node 4, which leads, and its new disk has no directory.
     cluster.crash(2);
     cluster.wipe(2);
@@ -318,7 +311,7 @@ t.test('members: invalid and unsafe changes are refused with the reason', async 
   );
   cluster.network.filter = (_from, to, lane) => !(to === 4 && lane === 'bulk');
   t.equal((await change(cluster, 1, add(4, false))).kind, 'done');
-  await fill(cluster, cluster.led.id, 'a', 1_100);
+  await fillInBatches(cluster, cluster.led.id, 'a', 1_100);
   await refusedWith({ kind: 'promote', node: 4 }, 'NOT_CAUGHT_UP');
   cluster.network.filter = () => true;
   t.equal((await change(cluster, 1, { kind: 'remove', node: 4 })).kind, 'done');

@@ -9,17 +9,10 @@ import {
 } from '../../../src/replication/formats/members.ts';
 import { loadIdentity } from '../../../src/replication/storage/identity.ts';
 import { MemoryDisk } from '../../harness/memory-disk.ts';
+import { fillInBatches } from '../support/proposals.ts';
 import { TestCluster } from '../support/test-cluster.ts';
 
 const small = { compaction: { entries: 200, bytes: 1_000_000, keepEntries: 20 } };
-
-async function fill(cluster: TestCluster, id: number, prefix: string, count: number): Promise<void> {
-  for (let at = 0; at < count; at += 50) {
-    const batch = Array.from({ length: Math.min(50, count - at) }, (_, i) => `${prefix}${at + i}`);
-    const { engine } = cluster.node(id);
-    await cluster.finish(Promise.all(batch.map((text) => engine.propose(Buffer.from(text)))));
-  }
-}
 
 t.test('founding: a node that is the only one listed forms a cluster at once', async (t) => {
   const cluster = new TestCluster(1);
@@ -72,13 +65,13 @@ t.test(
   'observer: a node with a wiped disk catches up from a snapshot during writes but gets no vote',
   async (t) => {
     const cluster = await TestCluster.led(3, small);
-    await fill(cluster, cluster.led.id, 'a', 700);
+    await fillInBatches(cluster, cluster.led.id, 'a', 700);
     const victim = cluster.followers[0]?.id ?? 0;
     cluster.crash(victim);
     cluster.wipe(victim);
     await cluster.clock.advance(100);
     const node = await cluster.start(victim);
-    const writes = fill(cluster, cluster.led.id, 'b', 500);
+    const writes = fillInBatches(cluster, cluster.led.id, 'b', 500);
     await writes;
     await cluster.until('the wiped node is up to date', () => node.machine.texts.length === 1_200);
     t.strictSame(node.machine.texts, cluster.led.machine.texts);
@@ -116,14 +109,14 @@ t.test('snapshot: a member that was down for long catches up, even if it crashes
   for (let seed = 0; seed < 8; seed++) {
     const cluster = await TestCluster.led(3, small, seed);
     const away = cluster.followers[0]?.id ?? 0;
-    await fill(cluster, cluster.led.id, 'a', 30);
+    await fillInBatches(cluster, cluster.led.id, 'a', 30);
     await cluster.converge();
     cluster.crash(away);
-    await fill(cluster, cluster.led.id, 'b', 600);
+    await fillInBatches(cluster, cluster.led.id, 'b', 600);
     await cluster.start(away);
     await cluster.clock.advance(40 + seed);
     cluster.crash(away);
-    await fill(cluster, cluster.led.id, 'c', 300);
+    await fillInBatches(cluster, cluster.led.id, 'c', 300);
     const node = await cluster.start(away);
     await cluster.until('the node is up to date', () => node.machine.texts.length === 930);
     t.strictSame(node.machine.texts, cluster.led.machine.texts, `seed ${seed}`);
@@ -146,7 +139,7 @@ t.test(
     const [leader, away] = [cluster.led.id, cluster.followers[0]?.id ?? 0];
     cluster.crash(away);
     cluster.wipe(away);
-    await fill(cluster, leader, 'a', 600);
+    await fillInBatches(cluster, leader, 'a', 600);
     network.beforeChunk = () => {
       network.disconnect(leader, away);
       return new Promise((resolve) => cluster.clock.after(5, resolve));
@@ -166,7 +159,7 @@ t.test('snapshot: an election during the transfer does not make the node fetch i
   const cluster = await TestCluster.led(3, small);
   const away = cluster.followers[0]?.id ?? 0;
   cluster.crash(away);
-  await fill(cluster, cluster.led.id, 'a', 600);
+  await fillInBatches(cluster, cluster.led.id, 'a', 600);
   cluster.network.beforeChunk = () => {
     cluster.network.blocksStreams = true;
     return new Promise((resolve) => cluster.clock.after(1_000, resolve));
@@ -188,7 +181,7 @@ t.test(
       const cluster = await TestCluster.led(3, small);
       const away = cluster.followers[0]?.id ?? 0;
       cluster.crash(away);
-      await fill(cluster, cluster.led.id, 'a', 600);
+      await fillInBatches(cluster, cluster.led.id, 'a', 600);
       const { disk } = cluster.machineOf(away);
       await cluster.start(away);
       let writes = 0;
@@ -232,7 +225,7 @@ t.test('scenario 15: a pending proposal that a snapshot may cover ends as unknow
     'another node has applied it',
     () => others[0]?.machine.texts.includes('covered') === true,
   );
-  await fill(cluster, led.id, 'a', 600);
+  await fillInBatches(cluster, led.id, 'a', 600);
   cluster.network.filter = () => true;
   const healedMs = cluster.clock.monotonicMs();
   t.strictSame(await cluster.finish(waiting), { kind: 'unknown' });
@@ -246,7 +239,7 @@ t.test(
   'compaction: removes log entries that the state covers, and a restart works without them',
   async (t) => {
     const cluster = await TestCluster.led(3, small);
-    await fill(cluster, cluster.led.id, 'a', 2_000);
+    await fillInBatches(cluster, cluster.led.id, 'a', 2_000);
     await cluster.converge();
     await cluster.clock.advance(500);
     for (const { id } of cluster.nodes) {
@@ -278,7 +271,7 @@ async function refusal(promise: Promise<unknown>): Promise<CodedError> {
 
 t.test('damage: a node refuses to start without its log or a valid identity file', async (t) => {
   const cluster = await TestCluster.led(3, small);
-  await fill(cluster, cluster.led.id, 'a', 300);
+  await fillInBatches(cluster, cluster.led.id, 'a', 300);
   await cluster.converge();
   await cluster.clock.advance(1_000);
   const victim = cluster.followers[0]?.id ?? 0;

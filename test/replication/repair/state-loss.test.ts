@@ -1,15 +1,10 @@
 /** A node that lost its state but not its log rebuilds the state and keeps its log and votes. */
 import t, { type Test } from 'tap';
 import { limits } from '../../../src/base/limits.ts';
+import { fill } from '../support/proposals.ts';
 import { TestCluster, type TestNode } from '../support/test-cluster.ts';
 
 const small = { compaction: { entries: 100, bytes: 1e9, keepEntries: 20 } };
-
-async function fill(cluster: TestCluster, id: number, prefix: string, count: number): Promise<void> {
-  const { engine } = cluster.node(id);
-  const texts = Array.from({ length: count }, (_, i) => `${prefix}${i}`);
-  await cluster.finish(Promise.all(texts.map((text) => engine.propose(Buffer.from(text)))));
-}
 
 /** Damages one byte of the newest position in the state of a stopped node. */
 async function damageState(cluster: TestCluster, id: number): Promise<void> {

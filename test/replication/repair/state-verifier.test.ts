@@ -7,15 +7,10 @@ import { StateComparison } from '../../../src/replication/repair/state-compariso
 import { StateVerifier } from '../../../src/replication/repair/state-verifier.ts';
 import { StateDamage } from '../../../src/store/damage.ts';
 import { settle, VirtualClock } from '../../harness/virtual-clock.ts';
+import { fill } from '../support/proposals.ts';
 import { TestCluster, type TestNode } from '../support/test-cluster.ts';
 
 const small = { compaction: { entries: 100, bytes: 1e9, keepEntries: 20 } };
-
-async function fill(cluster: TestCluster, id: number, prefix: string, count: number): Promise<void> {
-  const { engine } = cluster.node(id);
-  const texts = Array.from({ length: count }, (_, i) => `${prefix}${i}`);
-  await cluster.finish(Promise.all(texts.map((text) => engine.propose(Buffer.from(text)))));
-}
 
 /** Advances cluster time past a position at which states are compared, and proposes an entry there. */
 async function passComparison(cluster: TestCluster, text: string): Promise<void> {
